@@ -4,3 +4,5 @@ export interface PackageEntries {
 }
 export function packageEntries(directory: string): PackageEntries;
 export function builtPackages(): string[];
+export function sourceOf(entry: string): string;
+export function isInternal(entry: string): boolean;

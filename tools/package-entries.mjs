@@ -20,13 +20,29 @@ export function packageEntries(directory) {
   const libraries = {};
   for (const entry of Object.keys(manifest.exports ?? {})) {
     if (entry === './package.json') continue;
-    const name = entry.slice(2);
-    if (name === '') libraries['index'] = 'src/index.ts';
-    else libraries[name] = `src/${name}/index.ts`;
+    libraries[entry.slice(2) || 'index'] = sourceOf(entry);
   }
   const hasProgram =
     manifest.name !== '@konsul/agent' && existsSync(`${directory}/${COMMAND_LINE}`);
   return { libraries, programs: hasProgram ? { cli: COMMAND_LINE } : {} };
+}
+
+/**
+ * The source of an entry point, within its package.
+ *
+ * @param {string} entry a key of `exports`, such as `.` or `./core/internal`.
+ */
+export function sourceOf(entry) {
+  return `src${entry.slice(1)}${isInternal(entry) ? '' : '/index'}.ts`;
+}
+
+/**
+ * Whether an entry point serves only Konsul's own packages.
+ *
+ * @param {string} entry a key of `exports`, or an import specifier.
+ */
+export function isInternal(entry) {
+  return entry.endsWith('/internal');
 }
 
 /** The directories of all packages with something to build. */

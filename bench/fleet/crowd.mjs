@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { createMemberlistCodec, Keyring, MsgpackWriter } from '@konsul/swim';
+import { createMemberlistCodec, Keyring, MsgpackWriter } from '@konsul/swim/internal';
 
 const HOST = '127.5.0.1';
 const TAGS_MAGIC = 0xff;

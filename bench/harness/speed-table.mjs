@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { barPlot } from '@konsul/simulation/report';
+import { barPlot } from '@konsul/simulation/report/internal';
 import { median, rounded, sorted } from '../../test/support/load/statistics.mjs';
 
 const REPORTS = fileURLToPath(new URL('../reports', import.meta.url));

@@ -1,5 +1,7 @@
 // One seeded generator for all choices of a bench's load.
-import { randomBelow, randomRatio, seededRng } from '@konsul/runtime';
+
+import { randomRatio } from '@konsul/runtime/core';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
 
 const rng = seededRng(1);
 

@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { cdfPlot } from '@konsul/simulation/report';
+import { cdfPlot } from '@konsul/simulation/report/internal';
 import { machineReport, machineTimes } from '../../test/support/load/machine.mjs';
 import { readOptions } from '../../test/support/load/options.mjs';
 import { withDirectory } from '../../test/support/load/paths.mjs';

@@ -30,7 +30,7 @@ import {
   createStreamRaftTransport,
   createWalLogStore,
 } from '@konsul/raft';
-import { createNodeDisk, createTcpTransport, parseEndpoint } from '@konsul/runtime';
+import { createNodeDisk, createTcpTransport, parseEndpoint } from '@konsul/runtime/internal';
 import { emit, serveCommands, startArgument } from '../../test/support/load/commands.mjs';
 import { runLoad } from '../harness/load.mjs';
 

@@ -20,7 +20,7 @@ const source = { address: Uint8Array.of(10, 0, 3, 1), port: 7_946, node: 'node-0
 const target = { address: Uint8Array.of(10, 0, 3, 42), node: 'node-0042.dc1' };
 const accusation = { incarnation: 7, node: target.node, from: source.node };
 
-const messages = /** @satisfies {Record<string, import('@konsul/swim').PacketMessage>} */ ({
+const messages = /** @satisfies {Record<string, import('@konsul/swim/core').PacketMessage>} */ ({
   ping: { type: 'ping', seqNo: 123_456, node: target.node, source },
   'indirect-ping': {
     type: 'indirect-ping',

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { MsgpackWriter } from '@konsul/swim';
+import { MsgpackWriter } from '@konsul/swim/internal';
 
 /**
  * A connection to the command port of a Serf agent, our own or HashiCorp's. It sends commands and

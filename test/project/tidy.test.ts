@@ -281,7 +281,7 @@ describe('allowed imports', () => {
       for (const target of importsOf(path)) {
         const climbs = target.split('/').filter((step) => step === '..').length;
         const isOwn = target.startsWith('.') && climbs < depth;
-        const isCoreBelow = /^@konsul\/[^/]+\/core$/.test(target);
+        const isCoreBelow = /^@konsul\/[^/]+\/core(\/internal)?$/.test(target);
         if (!isOwn && !isCoreBelow) breaches.push(`${path} -> ${target}`);
       }
     }

@@ -32,14 +32,14 @@ test('a new version reaches manifests, lock file, guides and deployments, and no
   const changed = filesWithVersion(rootDirectory, '7.8.9-rc.1');
   expect(JSON.parse(changed.get('packages/serf/package.json') ?? '')).toMatchObject({
     version: '7.8.9-rc.1',
-    dependencies: { '@konsul/swim': '^7.8.9-rc.1' },
-    devDependencies: { '@konsul/simulation': '^7.8.9-rc.1' },
+    dependencies: { '@konsul/swim': '7.8.9-rc.1' },
+    devDependencies: { '@konsul/simulation': '7.8.9-rc.1' },
   });
   expect(JSON.parse(changed.get('package-lock.json') ?? '')).toMatchObject({
     version: '7.8.9-rc.1',
     packages: {
       '': { version: '7.8.9-rc.1' },
-      examples: { version: '0.0.0', dependencies: { '@konsul/raft': '^7.8.9-rc.1' } },
+      examples: { version: '0.0.0', dependencies: { '@konsul/raft': '7.8.9-rc.1' } },
       'node_modules/zod': JSON.parse(readText('package-lock.json')).packages['node_modules/zod'],
     },
   });

@@ -81,6 +81,7 @@ export const SLOW_TESTS: readonly string[] = [
   'packages/agent/test/settings-effect.test.ts',
   'packages/agent/test/validate-and-start.test.ts',
   'packages/agent/test/surface/planted-breaks.test.ts',
+  'packages/agent/test/surface/public-names.test.ts',
   'packages/agent/test/surface/released-surface.test.ts',
   'packages/area-transport/test/transport-contract.test.ts',
   'packages/client/test/changing-credentials.test.ts',

@@ -1,4 +1,4 @@
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test, vi } from 'vitest';
 import { STEP_MS_MAX, steadyClock } from './steady-clock.js';
 

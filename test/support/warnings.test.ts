@@ -1,4 +1,4 @@
-import { warnOnce } from '@konsul/runtime';
+import { warnOnce } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { checkWarnings, expectWarning } from './warnings.js';
 

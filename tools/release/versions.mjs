@@ -62,7 +62,8 @@ function setVersion(manifest, folder, version) {
   if (folder === '' || /^packages\/[^/]+$/.test(folder)) manifest.version = version;
   for (const ranges of [manifest.dependencies, manifest.devDependencies]) {
     for (const name of Object.keys(ranges ?? {})) {
-      if (name.startsWith('@konsul/')) ranges[name] = `^${version}`;
+      // Exact, since any release may change the `./internal` entries that the packages import.
+      if (name.startsWith('@konsul/')) ranges[name] = version;
     }
   }
 }

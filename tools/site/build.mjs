@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Application, Converter, ReflectionKind } from 'typedoc';
-import { packageEntries } from '../package-entries.mjs';
+import { isInternal, packageEntries } from '../package-entries.mjs';
 import { packagesInOrder } from '../release/pack.mjs';
 import { useTemporaryFolder } from '../temporary-folder.mjs';
 import { findDeadLinks } from './dead-links.mjs';
@@ -24,11 +24,13 @@ const site = `${root}site`;
 /** The name by which users import each entry point, by the path of its source. */
 const specifiers = new Map();
 const packages = packagesInOrder().map(({ folder, manifest: { name, description } }) => {
-  const modules = Object.entries(packageEntries(root + folder).libraries).map(([entry, source]) => {
+  const modules = [];
+  for (const [entry, source] of Object.entries(packageEntries(root + folder).libraries)) {
     const specifier = entry === 'index' ? name : `${name}/${entry}`;
+    if (isInternal(specifier)) continue;
     specifiers.set(`${root}${folder}/${source}`, specifier);
-    return specifier;
-  });
+    modules.push(specifier);
+  }
   return { name, folder, description, modules };
 });
 

@@ -12,7 +12,7 @@ export const MAIN_NAMES = {
     'faultScripts',
     'runWithFaults',
   ],
-  '@konsul/area-transport': ['createAreaTransport', 'areaKey'],
+  '@konsul/area-transport': ['createAreaTransport'],
   '@konsul/client': ['createClient', 'Client', 'KeyValue', 'Registration', 'Lock', 'ApiError'],
   '@konsul/cluster': ['startCluster', 'Cluster', 'Store', 'Topic', 'Group', 'ClusterError'],
   '@konsul/discovery': ['discover', 'DiscoveredService'],

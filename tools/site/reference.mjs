@@ -7,26 +7,17 @@ const MAIN = 'Start here';
 const OTHER_VALUES = 'More functions, classes and constants';
 const OTHER_TYPES = 'More types';
 const CORE = 'The pure core and its types';
-const PARTS = 'Parts for a driver of your own';
-const DEPRECATED = 'Older names';
 /** The first pattern that matches `PATH NAME` decides. Folders count only outside their own entry point. */
 const GROUPS = [
   ['Types of the HTTP API', /^api\//],
   ['Errors', /Error(Code|Options|Details|Reason)?$/],
   [CORE, /^core\/.*CoreOptions$/],
-  [
-    PARTS,
-    /^(node\/(addresses|command-result|join-log|machine-address|rejection-log|report-stop|swim-io|letters|seal)|option-rules)\.ts /,
-  ],
   ['Options', /(Options|Config|ConfigInput|Settings|Tuning)$/],
   [CORE, /^core\//],
   ['Wire formats', /^wire\//],
 ];
 
-export const GROUP_ORDER = [
-  ...[MAIN, 'Options', 'Errors', OTHER_VALUES, OTHER_TYPES],
-  ...['*', DEPRECATED],
-];
+export const GROUP_ORDER = [MAIN, 'Options', 'Errors', OTHER_VALUES, OTHER_TYPES, '*'];
 
 /**
  * Puts an export into its group.
@@ -42,7 +33,6 @@ export function groupExport(reflection, specifier, source) {
   const isMain = MAIN_NAMES[specifier]?.includes(reflection.name);
   const group =
     (isMain && MAIN) ||
-    (reflection.isDeprecated() && DEPRECATED) ||
     GROUPS.find(([, pattern]) => pattern.test(subject))?.[0] ||
     (isType ? OTHER_TYPES : OTHER_VALUES);
   reflection.comment ??= new Comment();

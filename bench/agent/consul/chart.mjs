@@ -1,6 +1,6 @@
 // Draws each figure as a bar that begins at "equal": to the right where Konsul is better, and to the
 // left where it is worse. The axis is logarithmic, so equal factors have equal lengths on both sides.
-import { escapeText } from '@konsul/simulation/report';
+import { escapeText } from '@konsul/simulation/report/internal';
 import { advantageOf } from '../speed/page.mjs';
 
 const WIDTH = 820;

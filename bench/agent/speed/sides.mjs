@@ -1,5 +1,5 @@
 // Puts load on each of the compared programs ("sides") in turn, and measures the CPU time of each.
-import { randomBelow, seededRng } from '@konsul/runtime';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
 import { median } from '../../../test/support/load/statistics.mjs';
 import { range } from './data.mjs';
 import { openLean, requestText } from './lean-connection.mjs';

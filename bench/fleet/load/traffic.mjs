@@ -1,6 +1,6 @@
 // The requests of a fleet, and the changes beside them. Every answer is checked.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { randomBelow, seededRng } from '@konsul/runtime';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
 import { contentOf, HttpConnection } from '../../../test/support/load/http-connection.mjs';
 import { countOf, heartbeatPath } from '../../agent/consul/access-control.mjs';
 import { range } from '../../agent/speed/data.mjs';

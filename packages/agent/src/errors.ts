@@ -1,4 +1,4 @@
-import { escapeControls } from '@konsul/runtime';
+import { escapeControls } from '@konsul/runtime/internal';
 
 /**
  * The reason of an {@link AgentError}.

@@ -1,4 +1,4 @@
-import { turnsOf } from '@konsul/runtime';
+import { turnsOf } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { resolveHost } from './host.js';

@@ -9,7 +9,7 @@ import {
   createPortListener,
   createTlsCredentials,
   type TlsMaterial,
-} from '@konsul/rpc';
+} from '@konsul/rpc/internal';
 import {
   formatEndpoint,
   seededRng,
@@ -17,7 +17,7 @@ import {
   silentMetrics,
   systemClock,
   TurnQueue,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { createSwim, type Swim } from '@konsul/swim';
 import { afterEach, describe, expect, test } from 'vitest';

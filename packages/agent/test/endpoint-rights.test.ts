@@ -1,5 +1,5 @@
 import { createFederationRouter } from '@konsul/federation-router';
-import { commandCodec, messageCodec, sealedCodec } from '@konsul/replicator/wire';
+import { commandCodec, messageCodec, sealedCodec } from '@konsul/replicator/wire/internal';
 import type { ConnectionPool } from '@konsul/rpc';
 import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';

@@ -1,5 +1,5 @@
 import { createReplicator, MemoryPeers, type Replicator } from '@konsul/replicator';
-import { seededRng, silentLogger, systemClock, TurnQueue } from '@konsul/runtime';
+import { seededRng, silentLogger, systemClock, TurnQueue } from '@konsul/runtime/internal';
 import { afterEach, describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
 import { kvTable } from '../src/features/data/kv/table.js';

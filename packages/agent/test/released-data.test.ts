@@ -7,7 +7,7 @@ import {
   createRaft,
   createWalLogStore,
 } from '@konsul/raft';
-import { nodeDisk, TurnQueue } from '@konsul/runtime';
+import { nodeDisk, TurnQueue } from '@konsul/runtime/internal';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import {
   RELEASES,

@@ -2,8 +2,14 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { isRefusal } from '@konsul/discovery';
-import { connectService, meshWorld, ownDatacenterOf, SidecarProxy, serveAs } from '@konsul/mesh';
+import { isRefusal } from '@konsul/discovery/internal';
+import {
+  connectService,
+  meshWorld,
+  ownDatacenterOf,
+  SidecarProxy,
+  serveAs,
+} from '@konsul/mesh/internal';
 import { silentLogger, systemClock } from '@konsul/runtime';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { eventually } from '../../../test/support/eventually.js';

@@ -1,6 +1,7 @@
 import { createClient } from '@konsul/client';
-import { decideAccess, identityUri, meshWorld, PlanFollower, planSidecar } from '@konsul/mesh';
-import type { SidecarPlan } from '@konsul/mesh/core';
+import { identityUri } from '@konsul/mesh/core';
+import type { SidecarPlan } from '@konsul/mesh/core/internal';
+import { decideAccess, meshWorld, PlanFollower, planSidecar } from '@konsul/mesh/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { startTestAgent } from '../src/testing/index.js';
 

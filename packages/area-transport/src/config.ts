@@ -1,4 +1,4 @@
-import { type OptionRules, option } from '@konsul/runtime';
+import { type OptionRules, option } from '@konsul/runtime/internal';
 
 /** Limits and times of one area's transport; every value has a default. */
 export interface AreaTransportTuning {

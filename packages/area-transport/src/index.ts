@@ -1,5 +1,4 @@
 export type { AreaTransportTuning } from './config.js';
-export { areaKey } from './core/index.js';
 export type { AreaTransportErrorCode } from './errors.js';
 export { AreaTransportError, isAreaTransportError } from './errors.js';
 export type {

@@ -1,8 +1,8 @@
-import { createConnectionPool, createTlsCredentials, type TlsMaterial } from '@konsul/rpc';
+import { createConnectionPool, createTlsCredentials, type TlsMaterial } from '@konsul/rpc/internal';
 import { createSwim, type Swim } from '@konsul/swim';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../test/support/certificate-authority.js';
-import { areaKey } from '../src/index.js';
+import { areaKey } from '../src/core/area-key.js';
 import { type AreaServer, type ServerOptions, Servers } from './area.js';
 
 const servers = new Servers();

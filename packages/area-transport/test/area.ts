@@ -5,9 +5,9 @@ import {
   createTlsCredentials,
   type PortListener,
   type TlsMaterial,
-} from '@konsul/rpc';
+} from '@konsul/rpc/internal';
 import type { Clock, Endpoint } from '@konsul/runtime';
-import { CountingMetrics } from '@konsul/runtime/testing';
+import { CountingMetrics } from '@konsul/runtime/testing/internal';
 import type { SwimTransport } from '@konsul/swim';
 import { type AreaTransportTuning, createAreaTransport } from '../src/index.js';
 

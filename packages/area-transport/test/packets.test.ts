@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { ByteStream, Endpoint } from '@konsul/runtime';
 import { silentLogger } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { afterEach, describe, expect, test } from 'vitest';
-import { encodePacket } from '../src/core/index.js';
+import { encodePacket } from '../src/core/link-frames.js';
 import { AreaTransportError, createAreaTransport, isAreaTransportError } from '../src/index.js';
 import { type AreaServer, Servers, until } from './area.js';
 

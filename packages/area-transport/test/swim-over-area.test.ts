@@ -1,4 +1,4 @@
-import type { TlsMaterial } from '@konsul/rpc';
+import type { TlsMaterial } from '@konsul/rpc/internal';
 import { createSwim, type Swim } from '@konsul/swim';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../test/support/certificate-authority.js';

@@ -3,7 +3,7 @@ import {
   createPortListener,
   createTlsCredentials,
   type TlsMaterial,
-} from '@konsul/rpc';
+} from '@konsul/rpc/internal';
 import { createSilentListener } from '@konsul/runtime/testing';
 import { swimTransportContract } from '@konsul/swim/testing';
 import { beforeAll, describe, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import type { Rng } from '@konsul/runtime/core';
 import {
   type Clock,
   createSystemRng,
@@ -7,8 +8,7 @@ import {
   option,
   silentLogger,
   systemClock,
-} from '@konsul/runtime';
-import type { Rng } from '@konsul/runtime/core';
+} from '@konsul/runtime/internal';
 import type { ResponseOf } from './api/routes.js';
 import type { Answer } from './calls/answer.js';
 import { ApiClient } from './calls/api-client.js';

@@ -2,15 +2,10 @@
 export type * from './api/index.js';
 export { Client, type ClientOptions, createClient } from './client.js';
 export * from './fetch/index.js';
-export {
-  type Connection,
-  createHttpTransport,
-  openConnection,
-  readConnectionOptions,
-} from './node/connection.js';
+export type { Connection } from './node/connection.js';
 export type { ConnectionOptions, TlsOptions } from './node/connection-settings.js';
 export type { TokenState } from './node/followed-token.js';
-export type { HttpTransport, HttpTransportOptions } from './node/http-transport.js';
+export type { HttpTransport } from './node/http-transport.js';
 export type { DurationOption } from './recipes/context.js';
 export type {
   KeyValue,

@@ -2,7 +2,8 @@ import { getEventListeners } from 'node:events';
 import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import { blockingQuery, type Position } from '../src/index.js';
+import { blockingQuery } from '../src/calls/blocking-query.js';
+import type { Position } from '../src/index.js';
 
 type Step = Position | 'fail' | 'hang';
 

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { type Client, createClient, createHttpTransport, type HttpRequest } from '../src/index.js';
+import { type Client, createClient, type HttpRequest } from '../src/index.js';
+import { createHttpTransport } from '../src/node/connection.js';
 
 /** A client as JavaScript sees it, and the requests that it has sent. */
 // biome-ignore lint/suspicious/noExplicitAny: these calls are the ones that the types forbid.

@@ -1,5 +1,5 @@
 import { isRpcError, type RemoteFailure } from '@konsul/rpc';
-import { isError } from '@konsul/runtime';
+import { isError } from '@konsul/runtime/internal';
 
 /**
  * The cause of an error. {@link ClusterError.mayHaveRun} tells whether a call or a command may have

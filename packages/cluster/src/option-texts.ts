@@ -1,4 +1,4 @@
-import type { OptionRule, OptionRules } from '@konsul/runtime';
+import type { OptionRule, OptionRules } from '@konsul/runtime/internal';
 
 const NUMBER_LENGTH_MAX = 24;
 const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;

@@ -9,7 +9,7 @@ import {
   option,
   parseEndpoint,
   type StandardSchema,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { ClusterCallOptions, ClusterOptions, TextOrBytes } from './cluster.js';
 import { refuseOption } from './errors.js';
 import type { DiskMachine, GivenReplicateOptions, MemoryMachine, SubmitOptions } from './group.js';

@@ -1,4 +1,4 @@
-import { describeIssues, type SchemaResult, type StandardSchema } from '@konsul/runtime';
+import { describeIssues, type SchemaResult, type StandardSchema } from '@konsul/runtime/internal';
 import { ClusterError, refuseOption } from './errors.js';
 
 const ISSUE_COUNT_MAX = 10;

@@ -1,5 +1,5 @@
 import { createTlsCredentials, RpcError } from '@konsul/rpc';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { createAuthority } from '../../../test/support/certificate-authority.js';
 import { silentLogger, startCluster } from '../src/index.js';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
-import { sleep } from '@konsul/runtime';
+import { sleep } from '@konsul/runtime/internal';
 import { World } from '@konsul/simulation';
 import {
   found,

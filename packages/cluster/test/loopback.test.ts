@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dial } from '@konsul/rpc';
+import { dial } from '@konsul/rpc/internal';
 import { systemClock } from '@konsul/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../../../test/support/free-port.js';

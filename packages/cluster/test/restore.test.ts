@@ -1,4 +1,4 @@
-import { randomBelow, seededRng } from '@konsul/runtime';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { saveBackup } from '../src/node/backup/backup-file.js';
 import { BACKUP_METHOD } from '../src/node/backup/backups.js';

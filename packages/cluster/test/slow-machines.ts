@@ -1,4 +1,4 @@
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 
 export const SLOW_DISK = { syncLatency: { type: 'uniform', minMs: 1_000, maxMs: 1_500 } };
 

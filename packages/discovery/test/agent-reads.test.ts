@@ -3,7 +3,9 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createSystemRng, silentLogger, systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test } from 'vitest';
-import { type AgentApi, createAgentApi, discover, FollowedValue } from '../src/index.js';
+import { type AgentApi, discover } from '../src/index.js';
+import { createAgentApi } from '../src/node/agent-client.js';
+import { FollowedValue } from '../src/node/followed-value.js';
 
 async function apiOf(listener: RequestListener): Promise<AgentApi> {
   const server = createServer(listener).listen(0, '127.0.0.1');

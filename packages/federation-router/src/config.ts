@@ -1,4 +1,4 @@
-import { option, unknownOption, withoutUndefined } from '@konsul/runtime';
+import { option, unknownOption, withoutUndefined } from '@konsul/runtime/internal';
 import { refuseOption } from './errors.js';
 
 /** Settings for checking and ordering the lists of servers. */

@@ -1,4 +1,4 @@
-import type { EventNames } from '@konsul/runtime';
+import type { EventNames } from '@konsul/runtime/internal';
 
 /** The events of a router, with their arguments. */
 export type RouterEvents = {

@@ -1,8 +1,11 @@
 // For programs that route calls to datacenters.
 export type { RouterConfig } from './config.js';
-export { defaultRouterConfig, resolveRouterConfig } from './config.js';
-// For programs that run the core in a loop of their own, and for forwarding inside a datacenter.
-export * from './core/index.js';
+export { defaultRouterConfig } from './config.js';
+export type { LeaderDelay } from './core/leader-delay.js';
+export type { Neighbour } from './core/neighbour.js';
+export type { RouteChange } from './core/route-table.js';
+export type { RouterServer } from './core/router-server.js';
+export type { ServingReport, ServingState } from './core/serving.js';
 export type { RouterErrorCode } from './errors.js';
 export { isRouterError, RouterError } from './errors.js';
 export type { RouterEvents } from './events.js';
@@ -20,23 +23,5 @@ export { createFederationRouter } from './node/federation-router.js';
 export type { CallPool, DatacenterCallOptions } from './node/pooled-calls.js';
 export type { Reach, ReachEvents, ReachOptions } from './node/reach.js';
 export { createReach, REACH_METHOD } from './node/reach.js';
-export type {
-  Ping,
-  PingResult,
-  ReportingPing,
-  Route,
-  RouteFinder,
-  RouteOptions,
-  ServingPing,
-} from './node/route.js';
-export { callDatacenter } from './node/routed-call.js';
-export type {
-  Attempt,
-  AttemptOutcome,
-  /** @deprecated Use `AttemptOutcome`. */
-  AttemptOutcome as AttemptVerdict,
-  RoutedCallOptions,
-} from './node/routed-call-options.js';
-export { isNotServingError, notServingError, servingMethods } from './node/serving-methods.js';
-export type { MalformedAdverts } from './wire/adverts.js';
-export { decodeAdverts, encodeAdverts } from './wire/adverts.js';
+export type { PingResult, ReportingPing, Route, RouteFinder, RouteOptions } from './node/route.js';
+export { servingMethods } from './node/serving-methods.js';

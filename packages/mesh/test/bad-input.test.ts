@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { silentLogger } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
 import { GatewayLists } from '../src/node/gateway-lists.js';
 import { limitedLog } from '../src/node/limited-log.js';

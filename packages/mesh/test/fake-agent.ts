@@ -1,5 +1,5 @@
 import type { AgentAnswer, AgentApi, AgentCall } from '@konsul/discovery';
-import type { AccessDecision } from '../src/index.js';
+import type { AccessDecision } from '../src/core/http-permissions.js';
 
 /** Query parameters that the fake ignores when it looks up the answer for a path. */
 const READ_PARAMETERS = ['index', 'wait', 'hash'];

@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { type Clock, createSystemRng, silentLogger, systemClock } from '@konsul/runtime';
-import { CountingMetrics } from '@konsul/runtime/testing';
+import { CountingMetrics } from '@konsul/runtime/testing/internal';
 import { afterAll } from 'vitest';
 import {
   type Authority,
@@ -11,16 +11,10 @@ import {
   type IssuedCertificate,
 } from '../../../test/support/certificate-authority.js';
 import { freePort } from '../../../test/support/free-port.js';
-import {
-  Gateway,
-  identityUri,
-  type MeshWorld,
-  type Place,
-  type ProxyPlan,
-  SidecarProxy,
-  serverNameOf,
-  type Upstream,
-} from '../src/index.js';
+import { identityUri } from '../src/core/identity.js';
+import type { Upstream } from '../src/core/proxy-plan.js';
+import { serverNameOf } from '../src/core/server-name.js';
+import { Gateway, type MeshWorld, type Place, type ProxyPlan, SidecarProxy } from '../src/index.js';
 import { FakeAgent } from './fake-agent.js';
 
 export const HOST = '127.0.0.1';

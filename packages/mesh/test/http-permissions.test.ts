@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
-import type { Permission } from '../src/index.js';
+import type { Permission } from '../src/core/http-permissions.js';
 import { allOf, Call, FakeMesh, HOST, listen, openTo, startCaller } from './fake-mesh.js';
 
 const PUBLIC: Permission = { Action: 'allow', HTTP: { PathPrefix: '/public' } };

@@ -11,7 +11,7 @@ import type { Server } from 'node:net';
 import { Duplex } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { Permission } from '../src/core/index.js';
+import type { Permission } from '../src/core/http-permissions.js';
 import { allOf, Call, FakeMesh, HOST, listen, openTo, startCaller } from './fake-mesh.js';
 
 /** Puts a service behind a proxy whose intention allows the paths below `/public`. */

@@ -2,7 +2,9 @@ import { once } from 'node:events';
 import type { Transport } from '@konsul/client';
 import { expect, onTestFinished, test } from 'vitest';
 import { expectWarning } from '../../../test/support/warnings.js';
-import { PlanFollower, planSidecar, type SidecarPlan } from '../src/index.js';
+import type { SidecarPlan } from '../src/core/mesh-plan.js';
+import { planSidecar } from '../src/core/plan-sidecar.js';
+import { PlanFollower } from '../src/node/plan-follower.js';
 import { Call, callOnce, FakeMesh, startBehindProxy, startCaller } from './fake-mesh.js';
 
 const accessOf = (DefaultAllow: boolean) => ({ Intentions: [], DefaultAllow, Regions: [] });

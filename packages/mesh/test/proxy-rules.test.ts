@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type ConnectionOptions, connect } from 'node:tls';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
 import { createAuthority, selfSigned } from '../../../test/support/certificate-authority.js';
 import { expectWarning } from '../../../test/support/warnings.js';

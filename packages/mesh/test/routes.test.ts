@@ -5,7 +5,7 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { afterAll, expect, test } from 'vitest';
 import { freePort } from '../../../test/support/free-port.js';
 import {

@@ -1,4 +1,4 @@
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { describe, expect, test } from 'vitest';
 import { freePort } from '../../../test/support/free-port.js';
 import { ServerHandler } from '../src/node/server-handler.js';

@@ -1,5 +1,5 @@
-import { buildRequest } from '@konsul/client';
-import type { PlanSource, Reading } from '../src/core/index.js';
+import { buildRequest } from '@konsul/client/internal';
+import type { PlanSource, Reading } from '../src/core/plan-source.js';
 
 /** Stands for a read whose first attempt has not ended. */
 export const PENDING: unique symbol = Symbol('pending');

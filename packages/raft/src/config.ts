@@ -1,4 +1,4 @@
-import { option, unknownOption, withoutUndefined } from '@konsul/runtime';
+import { option, unknownOption, withoutUndefined } from '@konsul/runtime/internal';
 import { defaultCoreConfig, type RaftCoreConfig } from './core/core-config.js';
 import { refuseOption } from './errors.js';
 
@@ -107,7 +107,7 @@ export function reloadConfig(current: RaftConfig, changes: ReloadableRaftConfig)
   return resolveConfig({ ...current, ...withoutUndefined(changes) });
 }
 
-/** The argument of {@link resolveConfig}; settings that are left out have their defaults. */
+/** The settings of a server; those that are left out have their defaults. */
 export type RaftConfigOptions = Partial<RaftConfig>;
 
 /** The durations whose defaults are multiplied by `timeMultiplier`. */

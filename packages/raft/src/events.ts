@@ -1,4 +1,4 @@
-import type { EventNames } from '@konsul/runtime';
+import type { EventNames } from '@konsul/runtime/internal';
 import type { RaftNotification } from './core/effect.js';
 
 /** The fields of one kind of notification, without `type`. */

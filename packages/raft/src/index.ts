@@ -1,13 +1,11 @@
 // The API for all users: a Raft server, and the parts that it is built from.
 export type { RaftConfig, RaftConfigOptions, ReloadableRaftConfig } from './config.js';
-export { defaultConfig, resolveConfig } from './config.js';
 export type { Role } from './core/effect.js';
 // For authors of transports and stores, who can test them with `@konsul/raft/testing`.
-export type { Entry, EntryKind, HardState, SnapshotMetadata } from './core/entry.js';
-export type { Configuration, LearnerAddress, ServerAddress } from './core/membership.js';
+export type { Entry, HardState, SnapshotMetadata } from './core/entry.js';
+export type { Configuration, ServerAddress } from './core/membership.js';
 export type { MembershipChange } from './core/membership-change.js';
 export type { RaftMessage, SnapshotOffer } from './core/message.js';
-export type { TermRun } from './core/term-runs.js';
 export type { RaftErrorCode, RaftErrorDetails, RaftErrorReason } from './errors.js';
 export { isRaftError, RaftError } from './errors.js';
 export type { RaftEvents } from './events.js';
@@ -18,8 +16,6 @@ export type { ServerReport } from './founding/founding-rules.js';
 export type { ServerIdOptions } from './founding/server-id.js';
 export { loadServerId } from './founding/server-id.js';
 export type { BackupMetadata, RaftBackup } from './node/backup.js';
-export type { BootstrapFromSnapshotOptions } from './node/bootstrap-from-snapshot.js';
-export { bootstrapFromSnapshot } from './node/bootstrap-from-snapshot.js';
 export { createRaft } from './node/create-raft.js';
 export type { FoundingConfiguration } from './node/membership-request.js';
 // Connections between servers.
@@ -46,7 +42,6 @@ export type {
 // Recovery after the loss of a quorum.
 export type { ClusterRecovery, RecoverClusterOptions } from './node/recover-cluster.js';
 export { recoverCluster } from './node/recover-cluster.js';
-export { isBackupId } from './node/restore-staging.js';
 export type { RetryOptions } from './node/retry-on-leader-change.js';
 export { retryOnLeaderChange } from './node/retry-on-leader-change.js';
 export type {
@@ -65,10 +60,9 @@ export { createStreamRaftHost, createStreamRaftTransport } from './node/stream-t
 export type { SessionClient, SessionClientOptions } from './session/session-client.js';
 export { createSessionClient } from './session/session-client.js';
 export type { SessionCommand } from './session/session-command.js';
-export { decodeSessionCommand, encodeSessionCommand } from './session/session-command.js';
+export { encodeSessionCommand } from './session/session-command.js';
 export type { SessionChanges, SessionRecord, SessionStore } from './session/session-store.js';
 export type { ResultCodec, SessionBounds } from './session/session-table.js';
-export { defaultSessionBounds } from './session/session-table.js';
 export type { SessionOptions, SessionResult } from './session/with-sessions.js';
 export { withSessions } from './session/with-sessions.js';
 // Stores for the Raft log and for snapshots, on disk or in memory.

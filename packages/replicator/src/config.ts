@@ -1,4 +1,4 @@
-import { option, unknownOption, withoutUndefined } from '@konsul/runtime';
+import { option, unknownOption, withoutUndefined } from '@konsul/runtime/internal';
 import { defaultReplicatorConfig, type ReplicatorConfig } from './core/index.js';
 import { refuseOption } from './errors.js';
 

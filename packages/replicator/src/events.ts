@@ -1,4 +1,4 @@
-import type { EventNames } from '@konsul/runtime';
+import type { EventNames } from '@konsul/runtime/internal';
 import type { FederationRecord, SetAside } from './core/index.js';
 
 /** The events of a replicator. */

@@ -1,10 +1,19 @@
 // Exports for programs that replicate global data between datacenters.
 
-export type { Codec, Malformed } from '@konsul/rpc/protobuf';
-export { isMalformed } from '@konsul/rpc/protobuf';
-export { resolveReplicatorConfig } from './config.js';
-// For programs that run the reducer in their own replicated state, and the core on their leader.
-export * from './core/index.js';
+export type { Malformed } from '@konsul/rpc/protobuf';
+export type { ReplicatorConfig } from './core/config.js';
+export type { Item, ItemReader } from './core/item.js';
+export type { Message } from './core/messages.js';
+export type { FederationRecord } from './core/record.js';
+export type { CommitResult } from './core/replicator-io.js';
+export type { ReplicatorStatus } from './core/replicator-status.js';
+export { reduceRole } from './core/role/reduce-role.js';
+export type { SetAside } from './core/role-change.js';
+export type { RoleAction, RoleCommand, RoleRefusal, WriteOperation } from './core/role-command.js';
+export type { RoleState } from './core/role-state.js';
+export type { Reader } from './core/secrecy.js';
+export type { Version } from './core/version.js';
+export type { DifferenceSize } from './core/whole-limit.js';
 export type { ReplicatorErrorCode } from './errors.js';
 export { isReplicatorError, ReplicatorError } from './errors.js';
 export type { ReplicatorEvents } from './events.js';
@@ -24,7 +33,6 @@ export type { StoreEntry, StoreMachine } from './node/replicated-store.js';
 export { ReplicatedStore } from './node/replicated-store.js';
 export { createReplicator } from './node/replicator.js';
 export type { Route } from './node/seal.js';
-export { sealFinder, sealsOf } from './node/seal.js';
 export type { StoreView } from './node/store-view.js';
 export type { PacingReplicator, Replicator, ReplicatorOptions } from './replicator.js';
 export type {
@@ -34,7 +42,3 @@ export type {
   ReplicationSource,
   ReplicationTarget,
 } from './store.js';
-export { commandCodec } from './wire/command-codec.js';
-export { isByGuest } from './wire/guests.js';
-export { messageCodec } from './wire/message-codec.js';
-export { roleCodec } from './wire/role-codec.js';

@@ -34,7 +34,7 @@ export interface ReplicationTarget extends ReplicationSource {
   readonly namedMax?: number | undefined;
   /**
    * The largest difference to another datacenter that is applied in one command, whatever `namedMax`
-   * says, so that readers see each write whole. See `defaultWholeMax`. Default: each answer is
+   * says, so that readers see each write whole. 5,000 items and 5 MiB suit most. Default: each answer is
    * applied by itself, and without `namedMax` in commands of about 512 KiB at most.
    */
   readonly wholeMax?: DifferenceSize | undefined;

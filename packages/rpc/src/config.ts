@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { refuseOption } from './errors.js';
 
 /** Largest accepted frame by default: 16 MiB. */

@@ -1,6 +1,6 @@
-import { nestedOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { nestedOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import { boundedOption, DEFAULT_FRAME_BYTES_MAX, FRAME_BYTES_BOUNDS } from './config.js';
-import { type PeerIdentity, POOLING_CAPABILITY } from './core/index.js';
+import { type PeerIdentity, POOLING_CAPABILITY } from './core/hello.js';
 
 /** The identity that this process shows to its peers. */
 export interface IdentityOptions {

@@ -1,24 +1,9 @@
 // For both sides of a connection: the identities of peers, the frames on the wire, and errors.
-export type {
-  CallMetadata,
-  CallProgress,
-  Frame,
-  Hello,
-  KeepAliveOptions,
-  PeerIdentity,
-  ProtocolName,
-  ReconnectPolicyOptions,
-} from './core/index.js';
-export {
-  extendedDeadlineMs,
-  FRAME_HEADER_BYTES,
-  FrameDecoder,
-  METADATA_BYTES_MAX,
-  PACING_CAPABILITY,
-  POOLING_CAPABILITY,
-  ReconnectPolicy,
-  writeFrameLength,
-} from './core/index.js';
+
+export type { Hello, PeerIdentity, ProtocolName } from './core/hello.js';
+export type { CallMetadata } from './core/metadata.js';
+export type { CallProgress } from './core/progress.js';
+export type { ReconnectPolicyOptions } from './core/reconnect-policy.js';
 export type { RemoteFailure, RpcErrorCode, RpcErrorOptions } from './errors.js';
 export { isRpcError, RpcError } from './errors.js';
 export type { IdentityOptions } from './identity.js';
@@ -26,14 +11,10 @@ export type { IdentityOptions } from './identity.js';
 export type { Body, BodyCodec } from './node/body.js';
 export type { PeerContact } from './node/call-channel.js';
 export type { CallContext, MethodHandler, RpcHandler } from './node/call-context.js';
-export { isHandlerFault, type MethodErrorOptions, methodError } from './node/call-failure.js';
+export { type MethodErrorOptions, methodError } from './node/call-failure.js';
 // For the side that opens connections and makes calls.
-export { callMetadata } from './node/call-metadata.js';
-export { callTimeoutMs } from './node/call-options.js';
 export { createConnectionPool } from './node/connection-pool.js';
-export type { DialFault } from './node/dial-fault.js';
-export type { DialledConnection, DialOptions, Peer } from './node/dialer.js';
-export { dial } from './node/dialer.js';
+export type { DialledConnection, Peer } from './node/dialer.js';
 export type { CallOptions, StreamingCallOptions, TransferOptions } from './node/outgoing-call.js';
 export type { GatewayFinder, Gateways } from './node/peer-paths.js';
 export type { ConnectionOptions, ConnectionPool, TypedConnectionPool } from './node/pool.js';
@@ -49,26 +30,11 @@ export type {
 } from './node/protocol-route.js';
 export type { ProtocolStreamTransportOptions } from './node/protocol-stream-transport.js';
 export { createProtocolStreamTransport } from './node/protocol-stream-transport.js';
-export type {
-  ReverseConnections,
-  /** @deprecated Use `ReverseConnections`. */
-  ReverseConnections as ReturnWays,
-} from './node/reverse-connections.js';
-export {
-  REVERSE_CONNECTION_PROTOCOL,
-  /** @deprecated Use `REVERSE_CONNECTION_PROTOCOL`. */
-  REVERSE_CONNECTION_PROTOCOL as RETURN_WAY_PROTOCOL,
-} from './node/reverse-connections.js';
+export type { ReverseConnections } from './node/reverse-connections.js';
 export type { RpcServer, RpcServerOptions } from './node/rpc-server.js';
 export { createRpcServer } from './node/rpc-server.js';
-export type {
-  TlsChecks,
-  TlsCredentials,
-  TlsMaterial,
-  TlsOptions,
-  TlsTrust,
-} from './node/tls-options.js';
-export { createTlsCredentials, serverNameOf } from './node/tls-options.js';
+export type { TlsChecks, TlsCredentials, TlsTrust } from './node/tls-options.js';
+export { createTlsCredentials } from './node/tls-options.js';
 export type { DatacenterTraffic } from './node/traffic.js';
 export type {
   BodyFormat,
@@ -78,4 +44,4 @@ export type {
   SentBody,
   TypedMethod,
 } from './node/typed-method.js';
-export { defineMethod, toRequest } from './node/typed-method.js';
+export { defineMethod } from './node/typed-method.js';

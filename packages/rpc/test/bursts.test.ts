@@ -1,12 +1,8 @@
 // Tests many small calls at once on simulated links. All times are virtual.
 import { expect, test, vi } from 'vitest';
-import {
-  type Body,
-  type CallOptions,
-  type MethodHandler,
-  PACING_CAPABILITY,
-  POOLING_CAPABILITY,
-} from '../src/index.js';
+import { POOLING_CAPABILITY } from '../src/core/hello.js';
+import { PACING_CAPABILITY } from '../src/core/transfer/transfer-frame.js';
+import type { Body, CallOptions, MethodHandler } from '../src/index.js';
 import { NOTHING, type ServerOptions, simulatedLinks } from './simulated-link.js';
 
 const THIN = { bytesPerMs: 32, roundTripMs: 100 };

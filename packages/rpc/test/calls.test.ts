@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { Cancellation } from '@konsul/runtime';
+import { Cancellation } from '@konsul/runtime/internal';
 import { afterEach, describe, expect, test } from 'vitest';
 import { isRpcError, methodError, type RpcHandler } from '../src/index.js';
 import { Cluster, failure, read, text } from './cluster.js';

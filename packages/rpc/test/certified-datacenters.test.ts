@@ -7,16 +7,16 @@ import {
   intermediateOf,
   issueBelow,
 } from '../../../test/support/datacenter-authorities.js';
-import { TLS_BYTE } from '../src/core/index.js';
+import { TLS_BYTE } from '../src/core/first-byte.js';
 import {
   createTlsCredentials,
   type PortListenerOptions,
-  REVERSE_CONNECTION_PROTOCOL,
   type RpcHandler,
   type TlsChecks,
-  type TlsMaterial,
 } from '../src/index.js';
 import { dialOver } from '../src/node/dialer.js';
+import { REVERSE_CONNECTION_PROTOCOL } from '../src/node/reverse-connections.js';
+import type { TlsMaterial } from '../src/node/tls-options.js';
 import { Cluster, failure, read, type ServerFixture, text } from './cluster.js';
 
 const cluster = new Cluster();

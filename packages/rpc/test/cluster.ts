@@ -1,11 +1,11 @@
 import { connect, type Socket } from 'node:net';
 import type { Endpoint } from '@konsul/runtime';
-import { CountingMetrics, ManualClock } from '@konsul/runtime/testing';
+import { CountingMetrics, ManualClock } from '@konsul/runtime/testing/internal';
+import { FrameDecoder } from '../src/core/frame-decoder.js';
 import {
   createConnectionPool,
   createPortListener,
   createRpcServer,
-  FrameDecoder,
   type Peer,
   type PoolOptions,
   type PortListener,

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { Endpoint } from '@konsul/runtime';
-import { errorCodesOf } from '@konsul/runtime';
+import { errorCodesOf } from '@konsul/runtime/internal';
 import { afterEach, describe, expect, test } from 'vitest';
 import { createAuthority } from '../../../test/support/certificate-authority.js';
 import { eventually } from '../../../test/support/eventually.js';

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import { metadataBytes } from '../src/core/index.js';
-import { defineMethod, METADATA_BYTES_MAX } from '../src/index.js';
+import { METADATA_BYTES_MAX, metadataBytes } from '../src/core/metadata.js';
+import { defineMethod } from '../src/index.js';
 import { decodeRpcFrame, encodeRpcFrame } from '../src/wire/frame-codec.js';
 import { Cluster, failure, read, text } from './cluster.js';
 

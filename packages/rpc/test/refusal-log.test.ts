@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type LogFields, silentLogger } from '@konsul/runtime';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createAuthority } from '../../../test/support/certificate-authority.js';
-import { DialHandshake } from '../src/core/index.js';
+import { DialHandshake } from '../src/core/dial-handshake.js';
 import { createTlsCredentials } from '../src/index.js';
 import { RefusalLog } from '../src/node/refusal-log.js';
 import { handshakeCodec } from '../src/wire/handshake-codec.js';

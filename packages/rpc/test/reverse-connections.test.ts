@@ -1,12 +1,8 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { createAuthority } from '../../../test/support/certificate-authority.js';
-import {
-  createTlsCredentials,
-  type Peer,
-  REVERSE_CONNECTION_PROTOCOL,
-  type RpcHandler,
-  type TlsMaterial,
-} from '../src/index.js';
+import { createTlsCredentials, type Peer, type RpcHandler } from '../src/index.js';
+import { REVERSE_CONNECTION_PROTOCOL } from '../src/node/reverse-connections.js';
+import type { TlsMaterial } from '../src/node/tls-options.js';
 import { Cluster, failure, read, text, turns } from './cluster.js';
 
 const cluster = new Cluster();

@@ -1,5 +1,5 @@
 import { connect as connectTls, TLSSocket } from 'node:tls';
-import { errorCodesOf } from '@konsul/runtime';
+import { errorCodesOf } from '@konsul/runtime/internal';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { type Authority, createAuthority } from '../../../test/support/certificate-authority.js';
 import {
@@ -7,9 +7,9 @@ import {
   type ProtocolRoute,
   type RpcHandler,
   type TlsChecks,
-  type TlsMaterial,
   type TlsTrust,
 } from '../src/index.js';
+import type { TlsMaterial } from '../src/node/tls-options.js';
 import { Cluster, failure, read, text } from './cluster.js';
 
 const cluster = new Cluster();

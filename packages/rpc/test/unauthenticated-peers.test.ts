@@ -7,9 +7,9 @@ import {
   type ProtocolRoute,
   type RpcHandler,
   type TlsCredentials,
-  type TlsMaterial,
   type TlsTrust,
 } from '../src/index.js';
+import type { TlsMaterial } from '../src/node/tls-options.js';
 import { Cluster, failure, read, text } from './cluster.js';
 
 const cluster = new Cluster();

@@ -1,4 +1,4 @@
-import { nearestWord } from './core/index.js';
+import { nearestWord } from './core/nearest-word.js';
 
 /** Checks the value of one option. */
 export interface OptionRule {

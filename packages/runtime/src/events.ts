@@ -1,5 +1,5 @@
 import { EventEmitter } from 'eventemitter3';
-import { suggestion } from './core/index.js';
+import { suggestion } from './core/nearest-word.js';
 import type { Logger } from './logger.js';
 import { callback } from './option-rules.js';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FaultLog } from './fault-log.js';
 import { silentLogger } from './logger.js';
-import { ManualClock } from './testing/index.js';
+import { ManualClock } from './testing/manual-clock.js';
 
 function rig() {
   const clock = new ManualClock();

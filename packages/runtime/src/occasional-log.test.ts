@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { silentLogger } from './logger.js';
 import { createOccasionalLog } from './occasional-log.js';
-import { ManualClock } from './testing/index.js';
+import { ManualClock } from './testing/manual-clock.js';
 
 function rig() {
   const clock = new ManualClock();

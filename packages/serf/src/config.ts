@@ -1,4 +1,4 @@
-import { type OptionRule, option, unknownOption, withoutUndefined } from '@konsul/runtime';
+import { type OptionRule, option, unknownOption, withoutUndefined } from '@konsul/runtime/internal';
 import {
   isSwimError,
   resolveConfig as resolveSwimConfig,

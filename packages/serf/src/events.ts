@@ -1,4 +1,4 @@
-import type { EventNames } from '@konsul/runtime';
+import type { EventNames } from '@konsul/runtime/internal';
 import type { MemberEvent, UserEvent } from './core/event.js';
 import type { SerfMember } from './core/member.js';
 import type { IncomingQuery } from './incoming-query.js';

@@ -5,7 +5,7 @@ import {
   type OptionRules,
   option,
   warnOnce,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import {
   keyringRule,
   lanConfig,
@@ -15,7 +15,7 @@ import {
   transportRule,
   tuningRule,
   wireRule,
-} from '@konsul/swim';
+} from '@konsul/swim/internal';
 import { defaultSerfConfig } from './core/config.js';
 import { QUERY_TIMEOUT_MS_MAX } from './core/query-timeout.js';
 import { refuseOption } from './errors.js';

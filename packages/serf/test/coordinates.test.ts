@@ -1,12 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import {
-  type Coordinate,
-  distanceSeconds,
-  originCoordinate,
-  resolveConfig,
-  type SerfConfig,
-  type SerfCoreOptions,
-} from '../src/index.js';
+import type { SerfCoreOptions } from '../src/core/context.js';
+import { distanceSeconds, originCoordinate } from '../src/core/coordinate.js';
+import { type Coordinate, resolveConfig, type SerfConfig } from '../src/index.js';
 import { SerfBench } from './support/serf-bench.js';
 import { SerfCluster } from './support/serf-cluster.js';
 

@@ -1,6 +1,7 @@
 import { createMemberlistCodec, Keyring } from '@konsul/swim';
 import { describe, expect, test } from 'vitest';
-import { resolveConfig, type SerfMessage } from '../src/index.js';
+import type { SerfMessage } from '../src/core/messages.js';
+import { resolveConfig } from '../src/index.js';
 import { saidEvent, saidQuery } from './support/said-messages.js';
 import { addressOf, benchWith, endpointOf, SerfBench } from './support/serf-bench.js';
 import { fromHex, toHex } from './wire-vectors.js';

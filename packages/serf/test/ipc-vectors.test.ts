@@ -1,4 +1,4 @@
-import { MsgpackReader } from '@konsul/swim';
+import { MsgpackReader } from '@konsul/swim/internal';
 import { describe, expect, test } from 'vitest';
 import type { IpcCommand, IpcRequest } from '../src/ipc/ipc-request.js';
 import type { IpcBody } from '../src/ipc/ipc-response.js';

@@ -1,6 +1,8 @@
 import { Keyring } from '@konsul/swim';
 import { describe, expect, test } from 'vitest';
-import type { KeyOperation, KeyResponse, SerfOutcome } from '../src/index.js';
+import type { SerfOutcome } from '../src/core/effect.js';
+import type { KeyOperation } from '../src/core/input.js';
+import type { KeyResponse } from '../src/core/messages.js';
 import { adaptKeyring } from '../src/node/keyring-adapter.js';
 import { saidQuery } from './support/said-messages.js';
 import { SerfBench } from './support/serf-bench.js';

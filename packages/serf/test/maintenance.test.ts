@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { RecoveredState } from '../src/index.js';
+import type { RecoveredState } from '../src/core/snapshot-replay.js';
 import { saidEvent, saidQuery } from './support/said-messages.js';
 import { endpointOf, SerfBench } from './support/serf-bench.js';
 

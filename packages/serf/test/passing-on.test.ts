@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { SerfMessage } from '../src/index.js';
+import type { SerfMessage } from '../src/core/messages.js';
 import { saidEvent, saidQuery } from './support/said-messages.js';
 import { endpointOf, SerfBench } from './support/serf-bench.js';
 

@@ -1,6 +1,8 @@
-import type { PacketMessage } from '@konsul/swim';
+import type { PacketMessage } from '@konsul/swim/core';
 import { describe, expect, test } from 'vitest';
-import type { QueryMessage, SerfInput, SerfOutcome } from '../src/index.js';
+import type { SerfOutcome } from '../src/core/effect.js';
+import type { SerfInput } from '../src/core/input.js';
+import type { QueryMessage } from '../src/core/messages.js';
 import { saidEvent, saidQuery } from './support/said-messages.js';
 import { addressOf, benchWith, endpointOf, SerfBench } from './support/serf-bench.js';
 

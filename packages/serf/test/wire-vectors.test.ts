@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type Coordinate, createSerfCodec, type SerfMessage, type Tags } from '../src/index.js';
+import type { SerfMessage } from '../src/core/messages.js';
+import { type Coordinate, createSerfCodec, type Tags } from '../src/index.js';
 import {
   bytes,
   fromHex,

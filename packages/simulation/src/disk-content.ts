@@ -1,6 +1,6 @@
 // The files that a disk begins with, and those that a test writes.
 
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { contentOf, type DiskImage } from './disk-image.js';
 import { DiskInode } from './disk-inode.js';
 import { DiskNames, directoryOf, type Names, nameOf, normalPath } from './disk-names.js';

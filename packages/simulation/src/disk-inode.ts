@@ -1,4 +1,4 @@
-import { type Rng, randomBelow } from '@konsul/runtime';
+import { type Rng, randomBelow } from '@konsul/runtime/internal';
 import { DiskVolume } from './disk-volume.js';
 import {
   type ChangeState,

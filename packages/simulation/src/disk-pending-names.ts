@@ -1,4 +1,4 @@
-import { type Rng, randomBelow } from '@konsul/runtime';
+import { type Rng, randomBelow } from '@konsul/runtime/internal';
 import { mergeNameChanges, type NameChange, type NameLink } from './disk-name-merge.js';
 import type { DiskVolume } from './disk-volume.js';
 

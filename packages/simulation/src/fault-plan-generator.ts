@@ -1,3 +1,4 @@
+import { randomBetween } from '@konsul/runtime/core';
 import {
   checkOptions,
   type OptionRule,
@@ -6,9 +7,8 @@ import {
   pick,
   type Rng,
   randomBelow,
-  randomBetween,
   shuffle,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type {
   AnyFaultPlan,
   AnyPlannedFault,

@@ -1,4 +1,4 @@
-import { suggestion } from '@konsul/runtime';
+import { suggestion } from '@konsul/runtime/internal';
 import type { DeploymentFault } from './deployment/deployment-fault.js';
 import {
   DEPLOYMENT_FORMS,

@@ -1,6 +1,7 @@
 import { type ByteStream, seededRng } from '@konsul/runtime';
 import * as fc from 'fast-check';
 import { describe, expect, expectTypeOf, it } from 'vitest';
+import { planEndMs } from './fault-plan.js';
 import {
   type AnyFaultPlan,
   applyFaultPlan,
@@ -11,7 +12,6 @@ import {
   generateFaultPlan,
   parseAnyFaultPlan,
   parseFaultPlan,
-  planEndMs,
   World,
 } from './index.js';
 import { checksum } from './trace.js';

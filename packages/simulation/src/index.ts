@@ -1,10 +1,4 @@
-export type {
-  ContractCase,
-  ContractSubject,
-  DatagramSubject,
-  StreamSubject,
-} from '@konsul/runtime/testing';
-export { datagramTransportContract, streamTransportContract } from '@konsul/runtime/testing';
+export type { ContractCase, ContractSubject } from '@konsul/runtime/testing';
 export type { ClockViewOptions } from './clock-view.js';
 export { ClockView } from './clock-view.js';
 export type { DiskSubject } from './contracts/disk-contract.js';
@@ -21,8 +15,8 @@ export { rollOut } from './deployment/roll-out.js';
 export type { DiskFault, DiskOperation } from './disk-faults.js';
 export type { DiskImage } from './disk-image.js';
 export type { VirtualDiskOptions } from './disk-state.js';
-export type { ExplainOptions, RunWorldOptions, WatchWorld } from './explain/explain-run.js';
-export { explainRun, runWorld } from './explain/explain-run.js';
+export type { ExplainOptions, RunWorldOptions } from './explain/explain-run.js';
+export { runWorld } from './explain/explain-run.js';
 export type {
   AnyFault,
   AnyFaultPlan,
@@ -33,7 +27,7 @@ export type {
   PlannedFault,
   ResetFault,
 } from './fault-plan.js';
-export { applyFaultPlan, beginFault, planEndMs } from './fault-plan.js';
+export { applyFaultPlan } from './fault-plan.js';
 export type { AnyFaultPlanOptions, FaultPlanOptions } from './fault-plan-generator.js';
 export { generateFaultPlan } from './fault-plan-generator.js';
 export {
@@ -46,8 +40,6 @@ export { faultPlans } from './fault-plans.js';
 export type {
   CheckOptions,
   LinearizabilityResult,
-  /** @deprecated Use `LinearizabilityResult`. */
-  LinearizabilityResult as Verdict,
   Operation,
   SequentialModel,
 } from './linearizability.js';
@@ -64,9 +56,7 @@ export type {
 } from './linearizability-models.js';
 export { appendModel, lockModel, registerModel } from './linearizability-models.js';
 export { MemoryNetwork } from './memory-network.js';
-export type { NetworkErrorCode } from './network-error.js';
 export type { Cut, LinkScope, Undo } from './network-faults.js';
-export { oneWayCut, partitionCut } from './network-faults.js';
 export type { Latency, LinkOptions } from './network-link.js';
 export type {
   DropReason,
@@ -78,22 +68,13 @@ export type {
 export type { PageOptions } from './page/write-page.js';
 export { writePage } from './page/write-page.js';
 export type { ProgramOptions, SimulatedProgram } from './programs/program.js';
-export type { ScenarioBlock, ScenarioCommand, ScenarioHost, VerifyOptions } from './scenario.js';
-export {
-  formatScenario,
-  parseDurationMs,
-  parseScenario,
-  recordScenario,
-  verifyScenarioFile,
-} from './scenario.js';
 export type { Lasting, ShrinkOptions } from './shrink-plan.js';
-export { shrinkPlan, smallerPlans } from './shrink-plan.js';
+export { shrinkPlan } from './shrink-plan.js';
 export type { SimulationDescription } from './sim/description.js';
 export { parseDescription } from './sim/parse-description.js';
 export type { RunOptions, SimulationResult } from './sim/run-simulation.js';
 export { runSimulation } from './sim/run-simulation.js';
-export type { ReportFile } from './sim/simulation-report.js';
-export { simulationReport, summaryLines } from './sim/simulation-report.js';
+export { summaryLines } from './sim/simulation-report.js';
 export type { CoreParts, CreateCore, SimulatedCore } from './simulated-core.js';
 export type { SimulatedDns } from './simulated-dns.js';
 export type {
@@ -118,7 +99,6 @@ export { VirtualClock } from './virtual-clock.js';
 export { VirtualDisk } from './virtual-disk.js';
 export type { Checker } from './world.js';
 export { World } from './world.js';
-export { createWorldCommands } from './world-commands.js';
 export type { WorldDefaults } from './world-defaults.js';
 export type { CrashOptions, CrashType } from './world-node.js';
 export type { WorldOptions } from './world-options.js';

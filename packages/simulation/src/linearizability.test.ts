@@ -1,4 +1,5 @@
-import { type Rng, randomBelow, randomBetween, seededRng, shuffle } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
+import { type Rng, randomBelow, seededRng, shuffle } from '@konsul/runtime/internal';
 import { describe, expect, it } from 'vitest';
 import { checkLinearizability, type Operation } from './linearizability.js';
 import {

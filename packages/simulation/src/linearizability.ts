@@ -1,5 +1,5 @@
-import { checkOptions, nestedOptions, type OptionRules, option } from '@konsul/runtime';
-import { nearestWord } from '@konsul/runtime/core';
+import { nearestWord } from '@konsul/runtime/core/internal';
+import { checkOptions, nestedOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import { refuseOption, requireOption, SimulationError } from './simulation-error.js';
 
 /** One operation of a client. If it took effect, it did so between its call and its return. */

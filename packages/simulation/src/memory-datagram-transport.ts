@@ -1,5 +1,6 @@
 import type { DatagramHandler, DatagramTransport, Endpoint } from '@konsul/runtime';
-import { randomBelow, randomBetween } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
+import { randomBelow } from '@konsul/runtime/internal';
 import { addressInUse, transportClosed } from './network-error.js';
 import type { NetworkFabric } from './network-fabric.js';
 import type { NetworkHost } from './network-host.js';

@@ -1,4 +1,9 @@
-import { type ByteStream, type Endpoint, formatEndpoint, seededRng } from '@konsul/runtime';
+import {
+  type ByteStream,
+  type Endpoint,
+  formatEndpoint,
+  seededRng,
+} from '@konsul/runtime/internal';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { MemoryNetwork } from './memory-network.js';
 import type { LinkOptions } from './network-link.js';

@@ -3,7 +3,7 @@ import {
   disposable,
   type Endpoint,
   type StreamTransport,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { MemoryDatagramTransport } from './memory-datagram-transport.js';
 import { MemoryStreamTransport } from './memory-stream-transport.js';
 import { NetworkFabric } from './network-fabric.js';

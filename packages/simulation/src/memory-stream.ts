@@ -1,4 +1,9 @@
-import { type ByteStreamHandlers, type Cancel, type Endpoint, invariant } from '@konsul/runtime';
+import {
+  type ByteStreamHandlers,
+  type Cancel,
+  type Endpoint,
+  invariant,
+} from '@konsul/runtime/internal';
 import { networkError } from './network-error.js';
 import type { NetworkFabric } from './network-fabric.js';
 import type { HostedStream, NetworkHost } from './network-host.js';

@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/internal';
 
 /** Error codes of Node's sockets. */
 export type NetworkErrorCode =

@@ -1,4 +1,5 @@
-import { type Rng, randomBetween, randomRatio } from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime';
+import { randomBetween, randomRatio } from '@konsul/runtime/core';
 import { requireOption, requireWithin } from './simulation-error.js';
 
 /** The time that bytes take in one direction. */

@@ -1,4 +1,4 @@
-import { option, type Rng, seededRng } from '@konsul/runtime';
+import { option, type Rng, seededRng } from '@konsul/runtime/internal';
 // biome-ignore lint/suspicious/noTsIgnore: the declarations must compile with and without the package.
 /** @ts-ignore fast-check is an optional peer. */
 import type * as FastCheck from 'fast-check';

@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { requirePlan } from './fault-plan.js';
 import { checkArgument } from './simulation-error.js';
 

@@ -1,4 +1,4 @@
-import { Driver, describeValue, type ProtocolCore } from '@konsul/runtime';
+import { Driver, describeValue, type ProtocolCore } from '@konsul/runtime/internal';
 import type { Boot, SimulatedNode } from './simulated-node.js';
 
 /**

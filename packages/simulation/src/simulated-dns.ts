@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { partitionCut, type Undo } from './network-faults.js';
 import { checkArgument, refuseOption, requireOption } from './simulation-error.js';
 import { requireGroups, requireNames } from './world-checks.js';

@@ -1,4 +1,4 @@
-import { type OptionRule, option } from '@konsul/runtime';
+import { type OptionRule, option } from '@konsul/runtime/internal';
 
 /**
  * The reason why a run stopped or a call was refused.

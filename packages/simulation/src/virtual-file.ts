@@ -1,4 +1,4 @@
-import { type DiskFile, randomBelow } from '@konsul/runtime';
+import { type DiskFile, randomBelow } from '@konsul/runtime/internal';
 import { type DiskOperation, diskError } from './disk-faults.js';
 import type { DiskInode } from './disk-inode.js';
 import type { DiskState } from './disk-state.js';

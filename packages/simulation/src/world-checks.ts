@@ -1,4 +1,4 @@
-import { checkOptions, nestedOptions, type OptionRule, option } from '@konsul/runtime';
+import { checkOptions, nestedOptions, type OptionRule, option } from '@konsul/runtime/internal';
 import type { LinkScope } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
 import { checkArgument, refuseOption, requireOption } from './simulation-error.js';

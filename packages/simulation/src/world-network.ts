@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint, type Rng } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, type Rng } from '@konsul/runtime/internal';
 import { recordMessages } from './explain/message-recorder.js';
 import { timelineOf } from './explain/timeline.js';
 import { MemoryNetwork } from './memory-network.js';

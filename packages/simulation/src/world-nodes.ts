@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { checkArgument, SimulationError } from './simulation-error.js';
 import { defaultAddress } from './world-network.js';
 import type { WorldNode } from './world-node.js';

@@ -1,4 +1,4 @@
-import { checkOptions, nestedOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, nestedOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import type { VirtualDiskOptions } from './disk-state.js';
 import type { LinkOptions } from './network-link.js';
 import type { MemoryNetworkOptions, NetworkEvent } from './network-options.js';

@@ -1,4 +1,4 @@
-import { option, unknownOption, withoutUndefined } from '@konsul/runtime';
+import { option, unknownOption, withoutUndefined } from '@konsul/runtime/internal';
 import { isCidr } from './core/address-filter.js';
 import {
   lanConfig,

@@ -1,4 +1,4 @@
-import type { OptionRule } from '@konsul/runtime';
+import type { OptionRule } from '@konsul/runtime/internal';
 import type { JoinFailure } from './core/effect.js';
 
 /**

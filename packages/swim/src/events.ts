@@ -1,4 +1,4 @@
-import type { Endpoint, EventNames } from '@konsul/runtime';
+import type { Endpoint, EventNames } from '@konsul/runtime/internal';
 import type { MemberEvent } from './core/event.js';
 import type { Member } from './core/member.js';
 

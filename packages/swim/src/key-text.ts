@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { SwimError } from './errors.js';
 
 /** A gossip key of 16, 24 or 32 bytes: the bytes, or their base64 as `keygen` prints it. */

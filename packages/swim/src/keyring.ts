@@ -1,4 +1,4 @@
-import { invariant, type OptionRule, option } from '@konsul/runtime';
+import { invariant, type OptionRule, option } from '@konsul/runtime/internal';
 import { isSwimError, SwimError } from './errors.js';
 import { type GossipKey, keysInText, readGossipKey } from './key-text.js';
 import { type CipherKey, createCipherKey } from './wire/encryption.js';

@@ -1,4 +1,4 @@
-import { nestedOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { nestedOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import type { SwimCodec } from './core/codec.js';
 import { lanConfig } from './core/config.js';
 import type { RetryJoinOptions } from './node/retry-join.js';

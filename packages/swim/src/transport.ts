@@ -1,4 +1,8 @@
-import { ASYNC_DISPOSE, type DatagramTransport, type StreamTransport } from '@konsul/runtime';
+import {
+  ASYNC_DISPOSE,
+  type DatagramTransport,
+  type StreamTransport,
+} from '@konsul/runtime/internal';
 
 /**
  * The network of a member: datagrams for probes and gossip, streams for full state. Both must have

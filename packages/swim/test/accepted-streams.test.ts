@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { createMemberlistCodec, lanConfig, resolveConfig, type SwimEffect } from '../src/index.js';
+import { lanConfig } from '../src/core/config.js';
+import type { SwimEffect } from '../src/core/effect.js';
+import { createMemberlistCodec, resolveConfig } from '../src/index.js';
 import { CoreBench, endpointOf, record } from './support/core-bench.js';
 
 const plainCodec = createMemberlistCodec({ compression: false });

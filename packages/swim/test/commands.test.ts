@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { createMemberlistCodec, lanConfig, SwimCore, type SwimOutcome } from '../src/index.js';
+import { lanConfig } from '../src/core/config.js';
+import type { SwimOutcome } from '../src/core/effect.js';
+import { SwimCore } from '../src/core/swim-core.js';
+import { createMemberlistCodec } from '../src/index.js';
 import {
   addressOf,
   alive,

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { type AliveMessage, BroadcastQueue, type SwimConfig } from '../src/index.js';
+import { BroadcastQueue } from '../src/core/broadcast-queue.js';
+import type { AliveMessage } from '../src/core/messages.js';
+import type { SwimConfig } from '../src/index.js';
 import { alive, CoreBench, dead, endpointOf, hostOf, record } from './support/core-bench.js';
 
 const others = ['m1', 'm2', 'm3', 'm4', 'm5'];

@@ -1,14 +1,10 @@
 import { seededRng } from '@konsul/runtime';
 import { describe, expect, test } from 'vitest';
-import {
-  createMemberlistCodec,
-  Keyring,
-  lanConfig,
-  type MemberlistCodecOptions,
-  type NodeStateRecord,
-  SwimCore,
-  type SwimInput,
-} from '../src/index.js';
+import { lanConfig } from '../src/core/config.js';
+import type { SwimInput } from '../src/core/input.js';
+import type { NodeStateRecord } from '../src/core/messages.js';
+import { SwimCore } from '../src/core/swim-core.js';
+import { createMemberlistCodec, Keyring, type MemberlistCodecOptions } from '../src/index.js';
 import {
   addressOf,
   alive,

@@ -1,10 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import {
-  createMemberlistCodec,
-  Keyring,
-  type StreamMessage,
-  type SwimDelegate,
-} from '../src/index.js';
+import type { StreamMessage } from '../src/core/messages.js';
+import { createMemberlistCodec, Keyring, type SwimDelegate } from '../src/index.js';
 import { CoreBench, endpointOf, record } from './support/core-bench.js';
 
 const COUNT = 3000;

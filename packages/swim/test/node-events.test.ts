@@ -1,8 +1,12 @@
-import { createEventHub, type LogFields, type Logger, silentLogger } from '@konsul/runtime';
+import {
+  createEventHub,
+  type LogFields,
+  type Logger,
+  silentLogger,
+} from '@konsul/runtime/internal';
 import { describe, expect, test } from 'vitest';
 import type { Member, SwimEvents } from '../src/index.js';
-import { resolveAddress } from '../src/index.js';
-import { announcedEndpoint } from '../src/node/addresses.js';
+import { announcedEndpoint, resolveAddress } from '../src/node/addresses.js';
 import { emitEvents } from '../src/node/emit-events.js';
 import { CoreBench } from './support/core-bench.js';
 

@@ -1,4 +1,4 @@
-import { createTcpTransport, formatEndpoint } from '@konsul/runtime';
+import { createTcpTransport, formatEndpoint } from '@konsul/runtime/internal';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freeEndpoint } from '../../../test/support/free-port.js';
 import {

@@ -1,6 +1,8 @@
 import { seededRng } from '@konsul/runtime';
 import { expect, test } from 'vitest';
-import { createMemberlistCodec, lanConfig, SwimCore } from '../src/index.js';
+import { lanConfig } from '../src/core/config.js';
+import { SwimCore } from '../src/core/swim-core.js';
+import { createMemberlistCodec } from '../src/index.js';
 import { addressOf, alive, endpointOf } from './support/core-bench.js';
 
 test.each([{}, { label: 'pool', keyring: new Uint8Array(16) }])(

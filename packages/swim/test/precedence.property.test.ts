@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { PacketMessage } from '../src/index.js';
+import type { PacketMessage } from '../src/core/messages.js';
 import { alive, CoreBench, dead, suspect } from './support/core-bench.js';
 
 const tuning = {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { BroadcastQueue, type SwimConfig, type SwimDelegate } from '../src/index.js';
+import { BroadcastQueue } from '../src/core/broadcast-queue.js';
+import type { SwimConfig, SwimDelegate } from '../src/index.js';
 import { alive, CoreBench, dead, hostOf, suspect } from './support/core-bench.js';
 
 /**

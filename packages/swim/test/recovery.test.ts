@@ -4,8 +4,8 @@ import type {
   PacketMessage,
   PingMessage,
   ProbeSource,
-  SwimConfig,
-} from '../src/index.js';
+} from '../src/core/messages.js';
+import type { SwimConfig } from '../src/index.js';
 import { addressOf, alive, CoreBench, dead, hostOf, suspect } from './support/core-bench.js';
 
 const others = ['m1', 'm2', 'm3'];

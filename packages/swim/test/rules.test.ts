@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeStateRecord } from '../src/index.js';
+import type { NodeStateRecord } from '../src/core/messages.js';
 import {
   addressOf,
   alive,

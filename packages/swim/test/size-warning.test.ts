@@ -1,6 +1,8 @@
 import { seededRng } from '@konsul/runtime';
 import { expect, test } from 'vitest';
-import { createMemberlistCodec, Keyring, lanConfig, SwimCore } from '../src/index.js';
+import { lanConfig } from '../src/core/config.js';
+import { SwimCore } from '../src/core/swim-core.js';
+import { createMemberlistCodec, Keyring } from '../src/index.js';
 import { addressOf, alive, CoreBench, dead, endpointOf } from './support/core-bench.js';
 
 test('the warning begins at 70 % of the members, once, and ends below 60 %', () => {

@@ -31,9 +31,11 @@ async function importIn(checkout, name) {
 
 export async function recordSurface({ checkout, name }) {
   const { declarationsIn } = await importIn(ownCheckout, 'declarations');
+  const { shownNamesIn } = await importIn(ownCheckout, 'shown-names');
   const { programSurface } = await importIn(ownCheckout, 'program-surface');
   const tables = await importIn(checkout, 'program-tables');
   const folder = `agent/test/fixtures/${name}/surface`;
   await writeFixture(`${folder}/declarations.json.gz`, declarationsIn(checkout));
+  await writeFixture(`${folder}/shown-names.json.gz`, shownNamesIn(checkout));
   await writeFixture(`${folder}/programs.json.gz`, await programSurface(tables));
 }

@@ -1,4 +1,4 @@
-import { pick, randomBetween, seededRng, shuffle } from '@konsul/runtime/core';
+import { pick, randomBetween, seededRng, shuffle } from '@konsul/runtime/core/internal';
 
 /** The share of processes that are never disturbed. */
 const UNTOUCHED_SHARE = 1 / 3;

@@ -2,6 +2,7 @@
 // run costs seconds, and a wrong skip hides a failure.
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { sourceOf } from '../../../tools/package-entries.mjs';
 
 /** A file of the checkout. */
 export interface InputFile {
@@ -109,7 +110,10 @@ function readModule(path: string, files: ReadonlyMap<string, InputFile>): Module
   const imports = [...text.matchAll(IMPORT)].map(([, specifier = '']) => {
     const target = specifier.startsWith('.')
       ? posix.join(posix.dirname(path), specifier)
-      : specifier.replace(/^@konsul\/([^/]+)(.*)/, 'packages/$1/src$2/index.ts');
+      : specifier.replace(
+          /^@konsul\/([^/]+)(.*)/,
+          (_, name, entry) => `packages/${name}/${sourceOf(`.${entry}`)}`,
+        );
     const sources = ['.ts', '.tsx'].map((extension) => target.replace(/\.js$/, extension));
     return sources.find((source) => files.has(source)) ?? target;
   });

@@ -1,4 +1,4 @@
-import { type Rng, randomBelow } from '@konsul/runtime/core';
+import { type Rng, randomBelow } from '@konsul/runtime/core/internal';
 
 /**
  * Byte values at which decoders branch: first bytes of messages, lengths, and MessagePack types.

@@ -1,4 +1,4 @@
-import { sleep } from '@konsul/runtime';
+import { sleep } from '@konsul/runtime/internal';
 import type { World } from '@konsul/simulation';
 import type { Servers } from './product.js';
 

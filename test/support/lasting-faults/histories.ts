@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { sleep } from '@konsul/runtime';
+import { sleep } from '@konsul/runtime/internal';
 import { stall } from './faults.js';
 import type { Servers } from './product.js';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomBelow, sleep } from '@konsul/runtime';
+import { randomBelow, sleep } from '@konsul/runtime/internal';
 import { isExcused } from './cases.js';
 import { FAULTS } from './faults.js';
 import { followersOf, HISTORIES } from './histories.js';

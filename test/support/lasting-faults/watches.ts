@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@konsul/runtime';
+import { type Clock, sleep } from '@konsul/runtime/internal';
 import { found, seconds, type Verdict, type Watch } from './product.js';
 
 const EXPIRY_MS = 60_000;

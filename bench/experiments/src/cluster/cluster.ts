@@ -1,7 +1,8 @@
 import type { Endpoint } from '@konsul/runtime';
 import { type LinkOptions, World } from '@konsul/simulation';
 import type { SwimConfig } from '@konsul/swim';
-import { type SimulatedSwimMember, startSimulatedSwim } from '@konsul/swim/simulated';
+import { startSimulatedSwim } from '@konsul/swim/internal';
+import type { SimulatedSwimMember } from '@konsul/swim/simulated';
 import { Backlog } from './backlog.js';
 import { Gate } from './gate.js';
 import { gatedDatagrams, gatedStreams, type SendCounter } from './gated-transports.js';

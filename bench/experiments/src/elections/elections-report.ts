@@ -1,4 +1,4 @@
-import { cdfPlot, linePlot, mean, quantile, type Series } from '@konsul/simulation/report';
+import { cdfPlot, linePlot, mean, quantile, type Series } from '@konsul/simulation/report/internal';
 import { type Check, checkLine, checkTable, shown } from '../jobs/check.js';
 import { jobRunner } from '../jobs/job-runner.js';
 import { readTable } from '../jobs/published.js';

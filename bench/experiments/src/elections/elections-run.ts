@@ -7,7 +7,8 @@ import {
   type RaftEffect,
   type RaftInput,
 } from '@konsul/raft/core';
-import { type Rng, randomBetween, seededRng } from '@konsul/runtime';
+import { type Rng, seededRng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 
 /** Many elections with the same settings. Times are in milliseconds. */
 export interface ElectionsJob {

@@ -1,4 +1,4 @@
-import { mean } from '@konsul/simulation/report';
+import { mean } from '@konsul/simulation/report/internal';
 import { MACHINES } from '../cluster/machine.js';
 import { shown } from '../jobs/check.js';
 import { readTable } from '../jobs/published.js';

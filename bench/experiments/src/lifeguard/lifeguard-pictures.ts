@@ -6,7 +6,7 @@ import {
   mean,
   type Point,
   type Series,
-} from '@konsul/simulation/report';
+} from '@konsul/simulation/report/internal';
 import { readTable } from '../jobs/published.js';
 import type { Picture } from '../jobs/write-report.js';
 import type { ConfigurationName, Grid } from './settings.js';

@@ -1,4 +1,4 @@
-import { seededRng, shuffle } from '@konsul/runtime';
+import { seededRng, shuffle } from '@konsul/runtime/internal';
 import { Cluster, type ClusterChange } from '../cluster/cluster.js';
 import { MACHINES } from '../cluster/machine.js';
 import { Mistakes } from './mistakes.js';

@@ -1,4 +1,4 @@
-import { mean, quantile } from '@konsul/simulation/report';
+import { mean, quantile } from '@konsul/simulation/report/internal';
 import type { Finished } from '../jobs/run-jobs.js';
 import type { LifeguardOutcome } from './lifeguard-run.js';
 import {

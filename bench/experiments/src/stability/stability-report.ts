@@ -1,4 +1,4 @@
-import { linePlot, mean, type Span } from '@konsul/simulation/report';
+import { linePlot, mean, type Span } from '@konsul/simulation/report/internal';
 import { type Check, checkLine, checkTable, shown } from '../jobs/check.js';
 import { jobRunner } from '../jobs/job-runner.js';
 import type { Finished } from '../jobs/run-jobs.js';

@@ -1,5 +1,5 @@
 import { type Rng, seededRng } from '@konsul/runtime';
-import { mean } from '@konsul/simulation/report';
+import { mean } from '@konsul/simulation/report/internal';
 import type { ClusterChange } from '../cluster/cluster.js';
 
 /** Statistics of the members' views over a run. */

@@ -1,5 +1,5 @@
-import { linePlot, mean, quantile, type Series } from '@konsul/simulation/report';
-import { suspicionTimeoutMinMs, transmitLimit } from '@konsul/swim';
+import { linePlot, mean, quantile, type Series } from '@konsul/simulation/report/internal';
+import { suspicionTimeoutMinMs, transmitLimit } from '@konsul/swim/internal';
 import { type Check, checkLine, checkTable, shown } from '../jobs/check.js';
 import { jobRunner } from '../jobs/job-runner.js';
 import { commit, show, table, writeReport } from '../jobs/write-report.js';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { cdfPlot, linePlot, mean } from '@konsul/simulation/report';
+import { cdfPlot, linePlot, mean } from '@konsul/simulation/report/internal';
 import { type Check, checkLine, checkTable, shown } from '../jobs/check.js';
 import { DATA_FOLDER } from '../jobs/published.js';
 import { commit, show, table, writeReport } from '../jobs/write-report.js';

@@ -1,5 +1,5 @@
-import { randomBelow, seededRng } from '@konsul/runtime';
-import { distanceSeconds, VivaldiClient } from '@konsul/serf/core';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
+import { distanceSeconds, VivaldiClient } from '@konsul/serf/internal';
 import { quantile } from '@konsul/simulation/report';
 
 /**

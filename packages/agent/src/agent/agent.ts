@@ -1,6 +1,6 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool, TlsCredentials } from '@konsul/rpc';
-import { randomUuid, turnsOf } from '@konsul/runtime';
+import { randomUuid, turnsOf } from '@konsul/runtime/internal';
 import type { AgentContext } from '../cluster/agent-context.js';
 import { startBeat } from '../cluster/beat.js';
 import { Client } from '../cluster/client.js';

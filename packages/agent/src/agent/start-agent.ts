@@ -1,4 +1,4 @@
-import { isNoSpace, nodeDisk } from '@konsul/runtime';
+import { isNoSpace, nodeDisk } from '@konsul/runtime/internal';
 import { recoverServer } from '../cluster/recover-server.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { changedKeys } from '../config/changed-keys.js';

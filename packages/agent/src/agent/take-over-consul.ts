@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Disk, decodeText, type Logger, writeFileAtomically } from '@konsul/runtime';
+import { type Disk, decodeText, type Logger, writeFileAtomically } from '@konsul/runtime/internal';
 import {
   type DataDirectory,
   type DataDirectoryOptions,

@@ -1,4 +1,4 @@
-import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line/internal';
 
 /** The flags of every command that sends requests to an agent. */
 export const clientFlags: readonly FlagSpec[] = valueFlags({

@@ -1,4 +1,4 @@
-import type { Timers } from '@konsul/client/fetch';
+import type { Timers } from '@konsul/client/fetch/internal';
 import type { Rng } from '@konsul/runtime';
 import type { Command, CommandCall, CommandProcess } from '@konsul/runtime/command-line';
 import type { AgentConfig } from '../config/agent-config.js';

@@ -1,4 +1,4 @@
-import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line/internal';
 import type { CommandContext } from './command.js';
 import { oneLine } from './printable.js';
 

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { decodeText } from '@konsul/runtime';
+import { decodeText } from '@konsul/runtime/internal';
 import { AgentError } from '../errors.js';
 import type { CliHost } from './command.js';
 

@@ -1,4 +1,4 @@
-import { examplesOf, parseArguments } from '@konsul/runtime/command-line';
+import { examplesOf, parseArguments } from '@konsul/runtime/command-line/internal';
 import { expect, test } from 'vitest';
 import { commandTree } from './command-tree.js';
 import { examples } from './examples.js';

@@ -11,7 +11,7 @@ import {
   parseAgentAddress,
   readVariable,
   type UntypedOptions,
-} from '@konsul/client/fetch';
+} from '@konsul/client/fetch/internal';
 import { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../errors.js';
 import { asksForList, type HiddenParts, hiddenParts, hiddenPartsWarning } from './hidden-parts.js';

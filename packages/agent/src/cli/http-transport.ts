@@ -1,5 +1,5 @@
 import type { ConnectionOptions, SecureContext } from 'node:tls';
-import { silentLogger, systemReason, trustAnchors } from '@konsul/runtime';
+import { silentLogger, systemReason, trustAnchors } from '@konsul/runtime/internal';
 import { AgentError } from '../errors.js';
 import { findOutgoingRoute } from '../outgoing/outgoing-route.js';
 import { isNobodyThere, NoAgentError } from './no-agent.js';

@@ -1,4 +1,4 @@
-import { shuffle } from '@konsul/runtime/core';
+import { shuffle } from '@konsul/runtime/core/internal';
 import { isJoinQuery } from '../config/join-query.js';
 import { AgentError } from '../errors.js';
 import { refuseDashes } from './attempt.js';

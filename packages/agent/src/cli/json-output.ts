@@ -1,4 +1,4 @@
-import { type FlagSpec, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { type FlagSpec, type FlagValues, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../errors.js';
 
 /** The least number with 16 digits. Readers of JSON may round numbers of that length. */

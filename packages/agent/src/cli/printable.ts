@@ -1,6 +1,6 @@
 // Commands print names, notes and outputs that others have written. `say` and `complain` escape
 // their control characters, but cannot tell a foreign line end from one of the command.
-import { escapeControls } from '@konsul/runtime';
+import { escapeControls } from '@konsul/runtime/internal';
 
 /** A text of several lines that cannot control a terminal. JSON keeps its meaning. */
 export function printable(text: string): string {

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startReason } from '@konsul/runtime';
 import type { ProcessSignal } from '@konsul/runtime/command-line';
+import { startReason } from '@konsul/runtime/internal';
 import { hasProcessGroups, signalGroup } from '../outgoing/process-group.js';
 import { quotingOf } from '../outgoing/shell.js';
 

@@ -1,4 +1,4 @@
-import { escapeControls, nearestWord } from '@konsul/runtime';
+import { escapeControls, nearestWord } from '@konsul/runtime/internal';
 import type { CommandClient } from './http-client.js';
 
 /** A suggestion is not worth a longer wait. */

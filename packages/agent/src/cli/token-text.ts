@@ -1,4 +1,4 @@
-import { decodeText } from '@konsul/runtime';
+import { decodeText } from '@konsul/runtime/internal';
 import { AgentError } from '../errors.js';
 
 /** Characters that are often copied by mistake together with a token. */

@@ -1,4 +1,4 @@
-import { formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { formatEndpoint, parseEndpoint } from '@konsul/runtime/internal';
 import {
   type JoinParameters,
   type ProviderName,

@@ -1,5 +1,5 @@
 import { createPrivateKey, type KeyObject } from 'node:crypto';
-import { compileWholePattern } from '@konsul/runtime/core';
+import { compileWholePattern } from '@konsul/runtime/core/internal';
 import type { JoinParameters } from '../config/join-query.js';
 import { baseUrl, type CloudCall, type CloudClient, jsonOf } from './cloud-client.js';
 

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
-import { formatEndpoint, trustAnchors } from '@konsul/runtime';
+import { formatEndpoint, trustAnchors } from '@konsul/runtime/internal';
 import { serverNameOptions } from '../outgoing/server-name.js';
 import { baseUrl, type CloudClient } from './cloud-client.js';
 

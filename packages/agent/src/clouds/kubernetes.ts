@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import type { JoinParameters } from '../config/join-query.js';
 import type { CloudClient } from './cloud-client.js';
 import { kubernetesAccess } from './kubernetes-access.js';

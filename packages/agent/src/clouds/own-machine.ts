@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import type { ConnectionOptions } from 'node:tls';
-import { decodeText, silentLogger } from '@konsul/runtime';
+import { decodeText, silentLogger } from '@konsul/runtime/internal';
 import { createMachineTrust, type MachineTrust } from '../outgoing/machine-trust.js';
 import { findOutgoingRoute } from '../outgoing/outgoing-route.js';
 import type { ProxyEnvironment } from '../outgoing/proxy-rule.js';

@@ -1,5 +1,5 @@
 import { Resolver } from 'node:dns/promises';
-import { formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { formatEndpoint, parseEndpoint } from '@konsul/runtime/internal';
 import type { JoinParameters } from '../config/join-query.js';
 import { type CloudClient, jsonOf } from './cloud-client.js';
 

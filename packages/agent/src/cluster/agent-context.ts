@@ -1,4 +1,12 @@
-import type { Clock, Disk, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
+import type {
+  Clock,
+  Disk,
+  Logger,
+  Metrics,
+  Network,
+  Rng,
+  TurnQueue,
+} from '@konsul/runtime/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { AgentHost, HostHeap, Offload } from '../host.js';
 import type { Tracer } from '../request/tracer.js';

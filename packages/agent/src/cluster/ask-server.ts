@@ -1,5 +1,5 @@
 import type { ConnectionPool, Peer } from '@konsul/rpc';
-import { labelBody, wantsLabels } from '@konsul/runtime';
+import { labelBody, wantsLabels } from '@konsul/runtime/internal';
 import type { ServerEndpoint } from '../request/endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../request/envelope-codec.js';
 import { REQUEST_METHOD } from '../request/peer-calls.js';

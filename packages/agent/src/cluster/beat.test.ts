@@ -1,4 +1,4 @@
-import { randomUuid, seededRng } from '@konsul/runtime';
+import { randomUuid, seededRng } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { scheduleOnBeat, startBeat } from './beat.js';

@@ -1,5 +1,5 @@
 import type { RouterServer } from '@konsul/federation-router';
-import { createEventHub, seededRng, silentLogger } from '@konsul/runtime';
+import { createEventHub, seededRng, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { serverMember } from '../../test/support/pool-members.js';

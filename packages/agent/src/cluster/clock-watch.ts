@@ -1,5 +1,5 @@
 import type { RouterServer } from '@konsul/federation-router';
-import { type Clock, createOccasionalLog, type Logger, type Rng } from '@konsul/runtime';
+import { type Clock, createOccasionalLog, type Logger, type Rng } from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { Conditions, Failure } from '../telemetry/conditions.js';

@@ -1,4 +1,4 @@
-import { type LeaderDelay, LeaderDelayMeter } from '@konsul/federation-router';
+import { type LeaderDelay, LeaderDelayMeter } from '@konsul/federation-router/internal';
 import type { Raft } from '@konsul/raft';
 import type { Clock, Rng } from '@konsul/runtime';
 import { createRepeater, type Repeater } from './repeater.js';

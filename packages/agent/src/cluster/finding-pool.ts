@@ -1,5 +1,5 @@
 import type { Logger, Rng } from '@konsul/runtime';
-import { shuffle } from '@konsul/runtime/core';
+import { shuffle } from '@konsul/runtime/core/internal';
 import type { Serf } from '@konsul/serf';
 import { isJoinQuery, withoutSecrets } from '../config/join-query.js';
 

@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import { decodeServerTags, segmentEndpoint } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 

@@ -6,7 +6,7 @@ import {
   type Logger,
   type OccasionalLog,
   parseEndpoint,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import { dialsWithTls } from '../config/tls-material.js';
 import type { CommandResult } from '../store/command-failure.js';

@@ -1,4 +1,4 @@
-import { TurnQueue } from '@konsul/runtime';
+import { TurnQueue } from '@konsul/runtime/internal';
 import { describe, expect, it } from 'vitest';
 import { type Command, encodeCommand } from '../../test/support/commands.js';
 import { kvTable, lockTable } from '../features/data/kv/table.js';

@@ -1,4 +1,4 @@
-import { type CallProgress, extendedDeadlineMs } from '@konsul/rpc';
+import { type CallProgress, extendedDeadlineMs } from '@konsul/rpc/internal';
 import type { Clock } from '@konsul/runtime';
 import { RequestError } from '../request/request-error.js';
 

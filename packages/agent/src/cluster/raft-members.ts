@@ -1,5 +1,5 @@
 import type { Configuration, MembershipChange, Raft } from '@konsul/raft';
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import { writtenFormat } from '../store/log-format.js';
 import { type Conditions, conditionOf } from '../telemetry/conditions.js';
 import type { AgentContext } from './agent-context.js';

@@ -1,5 +1,5 @@
 import { type ClusterRecovery, recoverCluster } from '@konsul/raft';
-import { formatEndpoint, silentMetrics } from '@konsul/runtime';
+import { formatEndpoint, silentMetrics } from '@konsul/runtime/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import { openDataDirectory } from '../config/data-directory.js';
 import type { Host } from '../host.js';

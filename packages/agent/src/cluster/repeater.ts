@@ -1,4 +1,4 @@
-import { backoffMs, type Cancel, type Clock, type Rng } from '@konsul/runtime';
+import { backoffMs, type Cancel, type Clock, type Rng } from '@konsul/runtime/internal';
 import type { PartCondition } from '../telemetry/conditions.js';
 import { scheduleOnBeat } from './beat.js';
 

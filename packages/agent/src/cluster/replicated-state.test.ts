@@ -1,4 +1,4 @@
-import { TurnQueue } from '@konsul/runtime';
+import { TurnQueue } from '@konsul/runtime/internal';
 import { describe, expect, test } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { tombstoneTable } from '../features/data/kv/table.js';

@@ -4,8 +4,8 @@ import {
   type SnapshotMetadata,
   type StateMachine,
   type StateMachineSnapshot,
-} from '@konsul/raft';
-import { TurnBudget, type TurnLimits, type TurnQueue } from '@konsul/runtime';
+} from '@konsul/raft/internal';
+import { TurnBudget, type TurnLimits, type TurnQueue } from '@konsul/runtime/internal';
 import { PART_WEIGHT_MAX } from '../request/weight.js';
 import { applyInSteps } from '../store/apply-entry.js';
 import type { CommandResult } from '../store/command-failure.js';

@@ -1,4 +1,10 @@
-import { backoffMs, type Cancel, type Clock, type Logger, type Rng } from '@konsul/runtime';
+import {
+  backoffMs,
+  type Cancel,
+  type Clock,
+  type Logger,
+  type Rng,
+} from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import {
   gossipKeyHint,

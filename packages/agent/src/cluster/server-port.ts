@@ -9,7 +9,7 @@ import {
   type RpcServer,
   type TlsCredentials,
 } from '@konsul/rpc';
-import { parseEndpoint } from '@konsul/runtime';
+import { parseEndpoint } from '@konsul/runtime/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import { listenHost } from '../kit/open-listener.js';
 import { CALL_LIMITS } from '../request/call-limits.js';

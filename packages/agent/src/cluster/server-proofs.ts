@@ -1,5 +1,10 @@
 import type { ConnectionPool } from '@konsul/rpc';
-import { type Clock, createOccasionalLog, type Logger, type OccasionalLog } from '@konsul/runtime';
+import {
+  type Clock,
+  createOccasionalLog,
+  type Logger,
+  type OccasionalLog,
+} from '@konsul/runtime/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import { dialsWithTls } from '../config/tls-material.js';
 import { decodeServerTags } from './gossip/member-tags.js';

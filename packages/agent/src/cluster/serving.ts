@@ -1,12 +1,8 @@
-import {
-  type FederationRouter,
-  type RouterServer,
-  type ServingState,
-  servingStateOf,
-} from '@konsul/federation-router';
-import { defaultConfig } from '@konsul/raft';
-import { allMembers } from '@konsul/raft/core';
-import { Cancellation, type CancelSignal, formatEndpoint } from '@konsul/runtime';
+import type { FederationRouter, RouterServer, ServingState } from '@konsul/federation-router';
+import { servingStateOf } from '@konsul/federation-router/core';
+import { allMembers } from '@konsul/raft/core/internal';
+import { defaultConfig } from '@konsul/raft/internal';
+import { Cancellation, type CancelSignal, formatEndpoint } from '@konsul/runtime/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { AgentContext } from './agent-context.js';
 import type { Consensus } from './consensus.js';

@@ -1,4 +1,4 @@
-import { formatEndpoint, sleep } from '@konsul/runtime';
+import { formatEndpoint, sleep } from '@konsul/runtime/internal';
 import type { PoolMember } from './gossip/pool-member.js';
 import { createRepeater, type Repeater } from './repeater.js';
 import type { ServerModule, ServerParts } from './server-module.js';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { parseEndpoint } from '@konsul/runtime';
+import { parseEndpoint } from '@konsul/runtime/internal';
 import type { ConfigHost } from './config-host.js';
 import type { AgentSettings } from './settings.js';
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeDisk, writeFileAtomically } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { openDataDirectory } from './data-directory.js';
 

@@ -6,7 +6,7 @@ import {
   type DiskLock,
   errorCodesOf,
   isNoSpace,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 
 const RETRY_INTERVAL_MS = 2000;
 /** The disk counts as full until a file of this size fits. */

@@ -1,7 +1,7 @@
 import { accessSync, constants, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { decodeText, isNoSpace, machineAddresses } from '@konsul/runtime';
+import { decodeText, isNoSpace, machineAddresses } from '@konsul/runtime/internal';
 
 /** An address of this machine. */
 export interface HostAddress {

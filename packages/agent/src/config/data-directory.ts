@@ -7,7 +7,7 @@ import {
   type Rng,
   randomUuid,
   writeFileAtomically,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { AgentError } from '../errors.js';
 import { OLDEST_PEER_RELEASE } from '../version.js';
 import { ClientWrites, type ClientWritesOptions } from './client-writes.js';

@@ -1,5 +1,5 @@
 import { createHash, type Hash } from 'node:crypto';
-import { type Disk, errorCodesOf } from '@konsul/runtime';
+import { type Disk, errorCodesOf } from '@konsul/runtime/internal';
 
 /** Locks with their sockets, and files that are still being written. No agent takes data from them. */
 const TRANSIENT = /\.lock(\.|$)|\.sock$|\.new$/;

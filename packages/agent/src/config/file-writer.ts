@@ -1,4 +1,4 @@
-import { type Disk, isNoSpace, writeFileAtomically } from '@konsul/runtime';
+import { type Disk, isNoSpace, writeFileAtomically } from '@konsul/runtime/internal';
 
 /** The new state of one file. */
 export interface FileChange {

@@ -1,4 +1,4 @@
-import { type Endpoint, parseEndpoint } from '@konsul/runtime/core';
+import { type Endpoint, parseEndpoint } from '@konsul/runtime/core/internal';
 
 /** The default port of `konsul gateway`. */
 export const GATEWAY_PORT = 8443;

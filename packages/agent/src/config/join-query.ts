@@ -1,4 +1,4 @@
-import { compileWholePattern } from '@konsul/runtime/core';
+import { compileWholePattern } from '@konsul/runtime/core/internal';
 
 /** The parameters of each provider besides `provider` and `port`. Source: HashiCorp's go-discover. */
 const PARAMETERS = {

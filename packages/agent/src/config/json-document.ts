@@ -1,4 +1,4 @@
-import { jsonMistakeOffset, placeInText } from '@konsul/runtime/core';
+import { jsonMistakeOffset, placeInText } from '@konsul/runtime/core/internal';
 
 /**
  * Parses JSON that a person wrote.

@@ -1,4 +1,4 @@
-import { type Endpoint, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, parseEndpoint } from '@konsul/runtime/internal';
 
 /** Default port of statsd, statsite and DogStatsD. */
 const DEFAULT_PORT = 8125;

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { isIP } from 'node:net';
-import { type Endpoint, parseEndpoint } from '@konsul/runtime';
-import { advertisableAddresses } from '@konsul/swim';
+import { type Endpoint, parseEndpoint } from '@konsul/runtime/internal';
+import { advertisableAddresses } from '@konsul/swim/internal';
 import { describeAddresses, routedAddresses } from './address-functions.js';
 import { fillAddressTemplate } from './address-template.js';
 import { hostAndPort, type NameLookups } from './advertised-names.js';

@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { suggestion } from '@konsul/runtime';
+import { suggestion } from '@konsul/runtime/internal';
 import { z } from 'zod';
 import { datacenterName, domainName, gossipKey } from './schema/name-values.js';
 import { isPlainObject } from './schema/plain-object.js';

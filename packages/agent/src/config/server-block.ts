@@ -1,4 +1,4 @@
-import { parseEndpoint, suggestion } from '@konsul/runtime';
+import { parseEndpoint, suggestion } from '@konsul/runtime/internal';
 import { foldKey } from './schema/key-list.js';
 import { isPlainObject } from './schema/plain-object.js';
 import { mergeValues } from './schema/section.js';

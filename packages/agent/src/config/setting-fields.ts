@@ -1,4 +1,4 @@
-import { parseGoDurationMs } from '@konsul/runtime/core';
+import { parseGoDurationMs } from '@konsul/runtime/core/internal';
 import { eachField, type PlainValues } from './plain-fields.js';
 import type { KeyNotes } from './schema/key-list.js';
 

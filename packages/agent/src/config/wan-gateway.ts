@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint } from '@konsul/runtime/core';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/core/internal';
 import type { TlsConfig } from './agent-config.js';
 import type { Findings } from './findings.js';
 import { parseGateways } from './gateway-addresses.js';

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, parseEndpoint } from '@konsul/runtime';
+import { type Clock, type Logger, parseEndpoint } from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import { withoutFormerSegments } from '../cluster/gossip/former-names.js';
 import { heldNameNotice, joinReason, turnedAwayNotice } from '../cluster/gossip/join-reason.js';

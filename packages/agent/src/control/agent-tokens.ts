@@ -1,4 +1,4 @@
-import { isNoSpace, type Logger, writeFileAtomically } from '@konsul/runtime';
+import { isNoSpace, type Logger, writeFileAtomically } from '@konsul/runtime/internal';
 import type { AclTokenSettings } from '../config/access-settings.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { DataDirectory } from '../config/data-directory.js';

@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import { withoutSecrets } from '../config/join-query.js';
 import { CONSUL_VERSION } from '../version.js';

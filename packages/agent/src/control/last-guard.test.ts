@@ -1,5 +1,10 @@
 import { EventEmitter } from 'node:events';
-import { InvariantError, type LogFields, silentLogger, systemClock } from '@konsul/runtime';
+import {
+  InvariantError,
+  type LogFields,
+  silentLogger,
+  systemClock,
+} from '@konsul/runtime/internal';
 import { beforeEach, expect, test } from 'vitest';
 import { guardProcess } from './last-guard.js';
 

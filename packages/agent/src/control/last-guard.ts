@@ -1,4 +1,9 @@
-import { type Clock, createOccasionalLog, type LogFields, type Logger } from '@konsul/runtime';
+import {
+  type Clock,
+  createOccasionalLog,
+  type LogFields,
+  type Logger,
+} from '@konsul/runtime/internal';
 
 /** Maximum number of an error's nested causes to follow. The chain of causes may be cyclic. */
 const CAUSE_COUNT_MAX = 5;

@@ -1,4 +1,4 @@
-import type { TurnQueue } from '@konsul/runtime';
+import type { TurnQueue } from '@konsul/runtime/internal';
 import type { Offload } from '../host.js';
 import type { AnswerContext } from '../kit/http/route.js';
 

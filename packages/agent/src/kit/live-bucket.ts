@@ -1,4 +1,4 @@
-import { type Clock, TokenBucket } from '@konsul/runtime';
+import { type Clock, TokenBucket } from '@konsul/runtime/internal';
 
 /** A limit for events. A rate of 0 or less means no limit. */
 export interface Rate {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type Endpoint, formatEndpoint, machineAddresses } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, machineAddresses } from '@konsul/runtime/internal';
 import { isSerfError } from '@konsul/serf';
 import { AgentError } from '../errors.js';
 

@@ -1,5 +1,5 @@
 import type { Uint64 } from '@konsul/client/api';
-import { formatGoDuration } from '@konsul/runtime/core';
+import { formatGoDuration } from '@konsul/runtime/core/internal';
 import {
   eachField,
   fieldsOf,

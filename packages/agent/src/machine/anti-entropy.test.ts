@@ -1,4 +1,4 @@
-import { seededRng, silentLogger, TurnQueue } from '@konsul/runtime';
+import { seededRng, silentLogger, TurnQueue } from '@konsul/runtime/internal';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { LocalRig, localConfig, registrationOf, settle } from '../../test/local/local-rig.js';
 import { serviceWith } from '../../test/support/definitions.js';

@@ -1,4 +1,4 @@
-import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core';
+import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import { boundNotices, type CheckRegistration } from '../config/definitions.js';
 import { serviceDnsWarning } from '../config/dns-name.js';

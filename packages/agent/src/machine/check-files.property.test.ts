@@ -1,4 +1,4 @@
-import { randomBelow, seededRng, writeFileAtomically } from '@konsul/runtime';
+import { randomBelow, seededRng, writeFileAtomically } from '@konsul/runtime/internal';
 import { type DiskFault, VirtualClock, VirtualDisk } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { settle } from '../../test/local/local-rig.js';

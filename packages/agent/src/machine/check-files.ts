@@ -1,4 +1,4 @@
-import { type Disk, isNoSpace, type Rng, randomUuid } from '@konsul/runtime';
+import { type Disk, isNoSpace, type Rng, randomUuid } from '@konsul/runtime/internal';
 import type { FileChange } from '../config/file-writer.js';
 import { isSame } from '../store/structural-equality.js';
 import { DeadlineFile } from './deadline-file.js';

@@ -1,4 +1,5 @@
-import { type Cancel, type Clock, type Logger, type Rng, randomRatio } from '@konsul/runtime';
+import type { Cancel, Clock, Logger, Rng } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
 import type { NetworkPosition } from '../features/data/catalog/coordinates.js';
 import { coordinateUpdate } from '../features/data/coordinates/endpoints.js';
 import type { Requester } from '../request/requester.js';

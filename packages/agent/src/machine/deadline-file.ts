@@ -1,4 +1,4 @@
-import { type Disk, type DiskFile, errorCodesOf } from '@konsul/runtime';
+import { type Disk, type DiskFile, errorCodesOf } from '@konsul/runtime/internal';
 import { putRecord, RECORD_BYTES } from './deadline-records.js';
 
 /** The changed records of one block share a write. */

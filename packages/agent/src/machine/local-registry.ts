@@ -1,4 +1,4 @@
-import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/runtime';
+import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/runtime/internal';
 import { serviceDnsWarning } from '../config/dns-name.js';
 import { withShownUrls } from '../config/shown-url.js';
 import type { CheckRecord, ServiceRecord } from '../features/data/catalog/local/records.js';

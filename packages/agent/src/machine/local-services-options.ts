@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
+import type { Clock, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime/internal';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import type { LocalServices } from '../features/data/catalog/local-services.js';

@@ -1,4 +1,4 @@
-import { type Cancel, TurnQueue } from '@konsul/runtime';
+import { type Cancel, TurnQueue } from '@konsul/runtime/internal';
 import type { CheckRegistration } from '../config/definitions.js';
 import { agentTokenOf, defaultTokenOf } from '../config/own-tokens.js';
 import { NODE_MAINTENANCE_CHECK_ID } from '../features/data/catalog/check-ids.js';

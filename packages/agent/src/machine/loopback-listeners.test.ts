@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { freePort } from '../../../../test/support/free-port.js';
 import { LocalRig, localConfig } from '../../test/local/local-rig.js';

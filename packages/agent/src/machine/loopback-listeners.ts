@@ -1,5 +1,5 @@
 import { connect, isIPv4 } from 'node:net';
-import { type Endpoint, formatEndpoint, machineAddresses } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, machineAddresses } from '@konsul/runtime/internal';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { parseGrpcAddress, parseProbeAddress, parseProbeUrl } from '../probes/probe-target.js';

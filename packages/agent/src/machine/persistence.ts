@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createSystemRng, type Disk, isNoSpace, type Rng } from '@konsul/runtime';
+import { createSystemRng, type Disk, isNoSpace, type Rng } from '@konsul/runtime/internal';
 import type { DataDirectory } from '../config/data-directory.js';
 import { FileWriter } from '../config/file-writer.js';
 import { CheckFiles, type ReportedCheck } from './check-files.js';

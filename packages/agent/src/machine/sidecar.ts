@@ -1,4 +1,4 @@
-import { listenPlaceOf, placeText } from '@konsul/mesh/core';
+import { listenPlaceOf, placeText } from '@konsul/mesh/core/internal';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { PortSettings } from '../config/network-settings.js';
 import type { ServiceRegistration } from '../features/data/catalog/local-services.js';

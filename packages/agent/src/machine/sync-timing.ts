@@ -1,4 +1,5 @@
-import { type Rng, randomRatio } from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
 
 const FULL_SYNC_INTERVAL_MS = 60_000;
 const RETRY_INTERVAL_MS = 15_000;

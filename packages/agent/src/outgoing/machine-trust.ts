@@ -7,7 +7,7 @@ import {
   type SecureContext,
   type SecureContextOptions,
 } from 'node:tls';
-import { type Logger, trustAnchors } from '@konsul/runtime';
+import { type Logger, trustAnchors } from '@konsul/runtime/internal';
 
 /**
  * Files in which operating systems store their trusted certificate authorities. Source: crypto/x509

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
-import { startReason } from '@konsul/runtime';
+import { startReason } from '@konsul/runtime/internal';
 import { hasProcessGroups, signalGroup } from './process-group.js';
 import type { OutputTail } from './program-output.js';
 

@@ -1,7 +1,7 @@
 import { sign, X509Certificate } from 'node:crypto';
 import type { RouterServer } from '@konsul/federation-router';
 import { isRpcError } from '@konsul/rpc';
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/internal';
 import { createRequest } from '../certificates/request.js';
 import type { AgentContext } from '../cluster/agent-context.js';
 import { reachedAddresses } from '../config/agent-addresses.js';

@@ -1,5 +1,11 @@
 import type { FederationRouter } from '@konsul/federation-router';
-import { type Clock, createOccasionalLog, type Disk, type Logger, type Rng } from '@konsul/runtime';
+import {
+  type Clock,
+  createOccasionalLog,
+  type Disk,
+  type Logger,
+  type Rng,
+} from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import { lifeFrom } from '../certificates/certificate-life.js';
 import { issueCertificate } from '../certificates/issue.js';

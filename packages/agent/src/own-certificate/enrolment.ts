@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { type Cancel, createOccasionalLog } from '@konsul/runtime';
+import { type Cancel, createOccasionalLog } from '@konsul/runtime/internal';
 import type { IncomingQuery } from '@konsul/serf';
 import { createKey } from '../certificates/keys.js';
 import { LAN_AREA_ID } from '../cluster/gossip/pools.js';

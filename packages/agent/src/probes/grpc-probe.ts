@@ -1,5 +1,5 @@
 import type { ClientHttp2Session, IncomingHttpHeaders } from 'node:http2';
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/internal';
 import { closedError, withHttp2Session } from './http2-session.js';
 import type { Probe, ProbeResult, ResolveTarget } from './probe.js';
 import type { ProbeTls } from './probe-tls.js';

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
-import { type Endpoint, lookUpHost, type Network, systemReason } from '@konsul/runtime';
+import { type Endpoint, lookUpHost, type Network, systemReason } from '@konsul/runtime/internal';
 import { shownUrl } from '../config/shown-url.js';
 import { type HttpExpectation, resultOf } from './http-result.js';
 import { HEAD_BYTES_MAX, lenientConnection } from './lenient-answer.js';

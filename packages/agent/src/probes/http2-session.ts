@@ -1,5 +1,5 @@
 import { type ClientHttp2Session, connect } from 'node:http2';
-import { type Endpoint, formatEndpoint, lookUpHost } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, lookUpHost } from '@konsul/runtime/internal';
 import type { ResolveTarget } from './probe.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 

@@ -6,7 +6,7 @@ import {
   formatEndpoint,
   lookUpHost,
   type Network,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
 import { createGrpcProbe } from './grpc-probe.js';

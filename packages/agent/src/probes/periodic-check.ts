@@ -1,4 +1,5 @@
-import { type Cancel, type Clock, formatGoDuration, type Rng, randomRatio } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
+import { type Cancel, type Clock, formatGoDuration, type Rng } from '@konsul/runtime/internal';
 import type { CheckRegistration, CheckStatus } from '../config/definitions.js';
 import type { CheckRunner, Probe, ProbeResult, ReportResult } from './probe.js';
 

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { type Endpoint, type Network, streamSocket } from '@konsul/runtime';
+import { type Endpoint, type Network, streamSocket } from '@konsul/runtime/internal';
 
 /** As on Linux. A check's own timeout usually ends the attempt long before. */
 const CONNECT_TIMEOUT_MS = 127_000;

@@ -1,4 +1,4 @@
-import { type Endpoint, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, parseEndpoint } from '@konsul/runtime/internal';
 import type { CheckRegistration } from '../config/definitions.js';
 import { shownInvalidUrl } from '../config/shown-url.js';
 

@@ -1,5 +1,5 @@
-import { routeProblem } from '@konsul/federation-router/core';
-import type { CancelSignal, TurnSource } from '@konsul/runtime';
+import { routeProblem } from '@konsul/federation-router/core/internal';
+import type { CancelSignal, TurnSource } from '@konsul/runtime/internal';
 import { isMalformed } from '../store/codec.js';
 import type { Audience } from './cache/cache-validator.js';
 import type { LongAnswerUse } from './call.js';

@@ -1,4 +1,4 @@
-import { type AttemptOutcome, isRouterError } from '@konsul/federation-router';
+import { type AttemptOutcome, isRouterError } from '@konsul/federation-router/internal';
 import { isRpcError, type RpcErrorCode } from '@konsul/rpc';
 
 /** Failures of a call that were caused by neither the server nor the network. */

@@ -5,7 +5,7 @@ import {
   isRouterError,
   type RouterServer,
   retryDelayMs,
-} from '@konsul/federation-router';
+} from '@konsul/federation-router/internal';
 import { isRpcError } from '@konsul/rpc';
 import {
   backoffMs,
@@ -14,7 +14,7 @@ import {
   type Metrics,
   type Endpoint as NetworkEndpoint,
   type Rng,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { Admission } from './admission.js';
 import type { Answer } from './answer.js';
 import { type Call, isRepeatable } from './call.js';

@@ -1,4 +1,4 @@
-import type { CancelSignal, TurnSource } from '@konsul/runtime';
+import type { CancelSignal, TurnSource } from '@konsul/runtime/internal';
 import type { Codec } from '../store/codec.js';
 import { isMalformed } from '../store/codec.js';
 import { filteredOut } from '../store/filtered.js';

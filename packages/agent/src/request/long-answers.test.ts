@@ -8,7 +8,7 @@ import {
   type PortListener,
   type RpcHandler,
 } from '@konsul/rpc';
-import { createSystemRng, systemClock, TurnQueue } from '@konsul/runtime';
+import { createSystemRng, systemClock, TurnQueue } from '@konsul/runtime/internal';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { withDatacenterRules } from '../../test/support/datacenter-rules.js';

@@ -1,5 +1,5 @@
 import type { ConnectionPool, Peer } from '@konsul/rpc';
-import { Cancellation, type CancelSignal, type TurnSource } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, type TurnSource } from '@konsul/runtime/internal';
 import { isMalformed } from '../store/codec.js';
 import { concatenate } from '../store/snapshot.js';
 import { Answer } from './answer.js';

@@ -3,7 +3,7 @@ import {
   type CancelSignal,
   type Clock,
   type Endpoint as NetworkEndpoint,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { Answer } from './answer.js';
 import { leaderOf, mayAnswerHere, standsInForLeader } from './answering-server.js';
 import type { Authorizer } from './authorizer.js';

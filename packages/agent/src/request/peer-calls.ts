@@ -1,11 +1,11 @@
-import type { Attempt } from '@konsul/federation-router';
+import type { Attempt } from '@konsul/federation-router/internal';
 import type { CallProgress, ConnectionPool, Peer } from '@konsul/rpc';
 import {
   labelBody,
   type Endpoint as NetworkEndpoint,
   type TurnQueue,
   wantsLabels,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { isMalformed } from '../store/codec.js';
 import { Answer } from './answer.js';
 import type { Call } from './call.js';

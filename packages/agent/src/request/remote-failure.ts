@@ -1,6 +1,6 @@
 import type { ResponseErrorCode } from '@konsul/client/api';
-import { errorCodeOfText } from '@konsul/client/fetch';
-import { type ForwardFailure, notServingError } from '@konsul/federation-router';
+import { errorCodeOfText } from '@konsul/client/fetch/internal';
+import { type ForwardFailure, notServingError } from '@konsul/federation-router/internal';
 import { isRpcError, methodError, type RemoteFailure, type RpcError } from '@konsul/rpc';
 import { NOT_SERVING } from './not-serving.js';
 import { RequestError, type RequestErrorCode } from './request-error.js';

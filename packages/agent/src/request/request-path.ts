@@ -1,4 +1,4 @@
-import { TurnQueue } from '@konsul/runtime';
+import { TurnQueue } from '@konsul/runtime/internal';
 import type { Answer } from './answer.js';
 import {
   type Asked,

@@ -1,4 +1,4 @@
-import type { CancelSignal, TurnSource } from '@konsul/runtime';
+import type { CancelSignal, TurnSource } from '@konsul/runtime/internal';
 import type { AccessRule, AclPermissions, Visible } from './access-rule.js';
 import { Answer } from './answer.js';
 import type { Call } from './call.js';

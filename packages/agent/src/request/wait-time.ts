@@ -1,4 +1,5 @@
-import { type Rng, randomBetween } from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 
 const DEFAULT_WAIT_MS = 300_000;
 const WAIT_MS_MAX = 600_000;

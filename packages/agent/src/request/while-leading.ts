@@ -1,5 +1,5 @@
-import type { Attempt } from '@konsul/federation-router';
-import { type Cancel, Cancellation, type Clock, type Endpoint } from '@konsul/runtime';
+import type { Attempt } from '@konsul/federation-router/internal';
+import { type Cancel, Cancellation, type Clock, type Endpoint } from '@konsul/runtime/internal';
 import { type Call, isRepeatable } from './call.js';
 import { RequestError } from './request-error.js';
 

@@ -1,4 +1,4 @@
-import { encodeUtf8 } from '@konsul/runtime/core';
+import { encodeUtf8 } from '@konsul/runtime/core/internal';
 
 /**
  * A text in which every code unit is one byte (0 to 255).

@@ -1,1 +1,1 @@
-export { type Codec, codecOf, isMalformed, type Malformed } from '@konsul/rpc/protobuf';
+export { type Codec, codecOf, isMalformed, type Malformed } from '@konsul/rpc/protobuf/internal';

@@ -6,7 +6,7 @@ import {
   EXTENDS,
   type LeafFormat,
   type TreeEntry,
-} from '@konsul/runtime/tree';
+} from '@konsul/runtime/tree/internal';
 import { type ByteString, foldCode, tableKey } from './byte-string.js';
 
 /** The names of the fields that hold a text. */

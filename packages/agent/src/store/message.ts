@@ -1,6 +1,6 @@
 // The kinds of fields that the agent's records and messages use. Do not read records with
 // `strictCodec`: logs of earlier releases can hold texts with invalid UTF-8.
-import { decimal, type Field, optional, tagOf } from '@konsul/rpc/protobuf';
+import { decimal, type Field, optional, tagOf } from '@konsul/rpc/protobuf/internal';
 import { type ByteString, byteStringOf, bytesOf } from './byte-string.js';
 
 export {
@@ -33,7 +33,7 @@ export {
   texts,
   textsByName,
   wide,
-} from '@konsul/rpc/protobuf';
+} from '@konsul/rpc/protobuf/internal';
 
 /** A number that may be missing. Zero does not count as missing. */
 export function maybeDecimal(number: number): Field<number | undefined> {

@@ -8,7 +8,7 @@ import {
   StoredKeys,
   type Tree,
   TreeLoader,
-} from '@konsul/runtime/tree';
+} from '@konsul/runtime/tree/internal';
 import { describe, expect } from 'vitest';
 import { tableKey } from './byte-string.js';
 import { FieldKeys } from './field-keys.js';

@@ -1,4 +1,4 @@
-import { emptyTree, type Tree, TreeLoader } from '@konsul/runtime/tree';
+import { emptyTree, type Tree, TreeLoader } from '@konsul/runtime/tree/internal';
 import { tableKey } from './byte-string.js';
 import type { FieldKeys } from './field-keys.js';
 

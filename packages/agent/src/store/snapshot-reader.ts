@@ -1,4 +1,4 @@
-import { demand, type NestableCodec } from '@konsul/rpc/protobuf';
+import { demand, type NestableCodec } from '@konsul/rpc/protobuf/internal';
 import type { Codec } from './codec.js';
 import { type Numbered, readNumbered } from './numbered.js';
 import { SharingReader } from './sharing-reader.js';

@@ -1,4 +1,4 @@
-import { partOf, Writer } from '@konsul/rpc/protobuf';
+import { partOf, Writer } from '@konsul/rpc/protobuf/internal';
 import { HEADER_NUMBER, headerCodec, TRAILER_NUMBER, trailerCodec } from './snapshot-frame.js';
 import { SnapshotHash } from './snapshot-hash.js';
 import { type State, treeOf } from './state.js';

@@ -1,4 +1,4 @@
-import { StoredKeys, type Tree, TreeLoader } from '@konsul/runtime/tree';
+import { StoredKeys, type Tree, TreeLoader } from '@konsul/runtime/tree/internal';
 import type { ByteString } from './byte-string.js';
 import { FieldKeys } from './field-keys.js';
 import { reorder } from './reorder.js';

@@ -1,4 +1,4 @@
-import { type Clock, escapeControls, type LogFields, type Logger } from '@konsul/runtime';
+import { type Clock, escapeControls, type LogFields, type Logger } from '@konsul/runtime/internal';
 import pino from 'pino';
 import type { LogLevel } from '../config/settings.js';
 import { isAtLeast, LogBuffer } from './log-buffer.js';

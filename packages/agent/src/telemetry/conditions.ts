@@ -4,7 +4,7 @@ import {
   createOccasionalLog,
   type Logger,
   type OccasionalLog,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import {
   type Condition,
   type ConditionKind,

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Clock, isNoSpace } from '@konsul/runtime';
+import { type Clock, isNoSpace } from '@konsul/runtime/internal';
 import type { AgentSettings } from '../config/settings.js';
 import { AgentError } from '../errors.js';
 import { appendToFile, RotatingFile } from './rotating-file.js';

@@ -1,4 +1,4 @@
-import { escapeControls, type LogFields } from '@konsul/runtime';
+import { escapeControls, type LogFields } from '@konsul/runtime/internal';
 import type { LogLevel } from '../config/settings.js';
 
 /** One log message with its fields. */

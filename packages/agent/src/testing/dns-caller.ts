@@ -1,4 +1,4 @@
-import { type Endpoint, option } from '@konsul/runtime';
+import { type Endpoint, option } from '@konsul/runtime/internal';
 import type { SimulatedHost } from '@konsul/simulation';
 import dnsPacket, { type RecordType } from 'dns-packet';
 import { requireArgument } from './federation-options.js';

@@ -1,5 +1,5 @@
-import { checkOptions, type OptionRules, option, seededRng } from '@konsul/runtime';
-import { smallerPlans } from '@konsul/simulation';
+import { checkOptions, type OptionRules, option, seededRng } from '@konsul/runtime/internal';
+import { smallerPlans } from '@konsul/simulation/internal';
 // biome-ignore lint/suspicious/noTsIgnore: the declarations must compile with and without the package.
 /** @ts-ignore fast-check is an optional peer. */
 import type * as FastCheck from 'fast-check';

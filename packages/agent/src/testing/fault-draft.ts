@@ -1,4 +1,4 @@
-import { pick, type Rng, randomBelow, shuffle } from '@konsul/runtime';
+import { pick, type Rng, randomBelow, shuffle } from '@konsul/runtime/internal';
 
 /** The agents of a simulated federation, which faults can hit. */
 export interface FaultTargets {

@@ -1,4 +1,4 @@
-import { checkOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import type { Latency, WorldOptions } from '@konsul/simulation';
 import { AgentError } from '../errors.js';
 import type { HostHeap } from '../host.js';

@@ -1,6 +1,6 @@
 import { type IncomingMessage, request } from 'node:http';
 import { ApiError, type Transport } from '@konsul/client';
-import { type Endpoint, nestedOptions, option, streamSocket } from '@konsul/runtime';
+import { type Endpoint, nestedOptions, option, streamSocket } from '@konsul/runtime/internal';
 import type { SimulatedHost } from '@konsul/simulation';
 import { requireArgument } from './federation-options.js';
 

@@ -1,4 +1,4 @@
-import { beginFault, type Fault } from '@konsul/simulation';
+import { beginFault, type Fault } from '@konsul/simulation/internal';
 import type { SimulatedFederation } from './simulated-federation.js';
 
 const FILLING_BYTES = 500_000;

@@ -1,5 +1,5 @@
 import process from 'node:process';
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import {
   type ExplainOptions,
   explainRun,
@@ -7,7 +7,7 @@ import {
   type PlannedFault,
   planEndMs,
   type WatchWorld,
-} from '@konsul/simulation';
+} from '@konsul/simulation/internal';
 import { AgentError } from '../errors.js';
 import {
   type FaultScript,

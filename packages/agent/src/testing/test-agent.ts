@@ -1,14 +1,14 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { type Client, createClient } from '@konsul/client';
+import { randomUuid } from '@konsul/runtime/core/internal';
 import {
   checkOptions,
   createSystemRng,
   type OptionRules,
   option,
   systemClock,
-} from '@konsul/runtime';
-import { randomUuid } from '@konsul/runtime/core';
+} from '@konsul/runtime/internal';
 import type { Agent } from '../agent/agent-options.js';
 import { loadAgentConfig } from '../agent/load-agent-config.js';
 import { startAgent } from '../agent/start-agent.js';

@@ -3,7 +3,7 @@ import {
   type BlockingParameters,
   blockingQuery,
   type Timers,
-} from '@konsul/client/fetch';
+} from '@konsul/client/fetch/internal';
 import type { Rng } from '@konsul/runtime';
 import { type CheckedSubject, readWatch } from './watch-read.js';
 import { WatchResult } from './watch-result.js';

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
-import { startReason } from '@konsul/runtime';
+import { startReason } from '@konsul/runtime/internal';
 import type { ConfiguredWatch, WatchHttpHandler } from '../config/watch-subject.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
 import { OutputTail } from '../outgoing/program-output.js';

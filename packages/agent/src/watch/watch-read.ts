@@ -1,4 +1,9 @@
-import type { Answer, ApiClient, BlockingParameters, Position } from '@konsul/client/fetch';
+import type {
+  Answer,
+  ApiClient,
+  BlockingParameters,
+  Position,
+} from '@konsul/client/fetch/internal';
 import type { WatchSubject, WatchType } from '../config/watch-subject.js';
 
 /** The subject of a watch that `watchProblem` has accepted. */

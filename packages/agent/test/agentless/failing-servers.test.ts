@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 import type { SessionEntry } from '@konsul/client/api';
-import { streamSocket } from '@konsul/runtime';
+import { streamSocket } from '@konsul/runtime/internal';
 import type { SimulatedHost } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import type { AgentPlace, SimulatedAgent } from '../../src/testing/index.js';

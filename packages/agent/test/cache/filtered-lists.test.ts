@@ -1,4 +1,4 @@
-import { silentMetrics, TurnQueue } from '@konsul/runtime';
+import { silentMetrics, TurnQueue } from '@konsul/runtime/internal';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import {
   healthChecksInState,

@@ -1,4 +1,4 @@
-import { TurnQueue } from '@konsul/runtime';
+import { TurnQueue } from '@konsul/runtime/internal';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { healthServiceNodes } from '../../src/features/data/health/endpoints.js';
 import { kvList } from '../../src/features/data/kv/endpoints.js';

@@ -9,7 +9,7 @@ import {
   silentLogger,
   silentMetrics,
   TurnQueue,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { decode, encode, type RecordType } from 'dns-packet';
 import { defaultSettings } from '../../src/config/defaults.js';
 import { catalogRoutes } from '../../src/features/data/catalog/routes.js';

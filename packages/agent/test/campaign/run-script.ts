@@ -1,4 +1,5 @@
-import { pick, randomBetween } from '@konsul/runtime';
+import { pick } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 import { SimulationError } from '@konsul/simulation';
 import { latencyOf } from '../../src/testing/fault-script.js';
 import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';

@@ -1,6 +1,7 @@
 // A story is a run that scripts cannot express: a seed makes some choices, and a function plays them.
 import type * as api from '@konsul/client/api';
-import { type Rng, randomRatio } from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
 import type { ApiAnswer } from '../../src/testing/http-caller.js';
 import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';
 import type { RunResult } from './run-script.js';

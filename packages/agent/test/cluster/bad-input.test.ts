@@ -5,7 +5,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createConnectionPool } from '@konsul/rpc';
-import { randomBelow, seededRng } from '@konsul/runtime/core';
+import { randomBelow, seededRng } from '@konsul/runtime/core/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { REQUEST_METHOD } from '../../src/request/peer-calls.js';

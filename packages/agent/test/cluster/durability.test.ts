@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { randomBelow, seededRng } from '@konsul/runtime/core';
+import { randomBelow, seededRng } from '@konsul/runtime/core/internal';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import {

@@ -1,4 +1,4 @@
-import { randomUuid, writeFileAtomically } from '@konsul/runtime';
+import { randomUuid, writeFileAtomically } from '@konsul/runtime/internal';
 import type { SimulatedFederation } from '../../src/testing/index.js';
 import { eraseDisk } from '../support/erase-disk.js';
 

@@ -1,4 +1,4 @@
-import { areaKey } from '@konsul/area-transport';
+import { areaKey } from '@konsul/area-transport/internal';
 import { createConnectionPool, isRpcError } from '@konsul/rpc';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test/support/certificate-authority.js';

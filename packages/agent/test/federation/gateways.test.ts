@@ -1,4 +1,4 @@
-import { Gateway, meshWorld } from '@konsul/mesh';
+import { Gateway, meshWorld } from '@konsul/mesh/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { createAuthority } from '../../../../test/support/certificate-authority.js';
 import { eventually } from '../../../../test/support/eventually.js';

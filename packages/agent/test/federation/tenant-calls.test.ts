@@ -1,5 +1,5 @@
-import { areaKey, createAreaTransport } from '@konsul/area-transport';
-import { Gateway, meshWorld } from '@konsul/mesh';
+import { areaKey, createAreaTransport } from '@konsul/area-transport/internal';
+import { Gateway, meshWorld } from '@konsul/mesh/internal';
 import {
   createConnectionPool,
   createPortListener,

@@ -1,4 +1,5 @@
-import { type Rng, randomBetween } from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 import { expect, test } from 'vitest';
 import { type SimulatedFederation, simulateFederation } from '../../src/testing/index.js';
 import { counterAt, createReader, rolesIn } from './datacenter.js';

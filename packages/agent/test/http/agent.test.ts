@@ -1,5 +1,5 @@
 import { request as sendRequest } from 'node:http';
-import { TurnQueue } from '@konsul/runtime';
+import { TurnQueue } from '@konsul/runtime/internal';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { plainPart } from '../../src/config/plain-fields.js';
 import { serviceFields } from '../../src/config/service-fields.js';

@@ -6,7 +6,7 @@ import {
   type Metrics,
   seededRng,
   type TurnQueue,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { VirtualClock } from '@konsul/simulation';
 import { problemOfAnswer } from '../../../../test/support/openapi-check.mjs';
 import { defaultSettings } from '../../src/config/defaults.js';

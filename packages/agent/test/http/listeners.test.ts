@@ -10,7 +10,13 @@ import { request as sendRequest } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Endpoint, seededRng, silentLogger, silentMetrics, TurnQueue } from '@konsul/runtime';
+import {
+  type Endpoint,
+  seededRng,
+  silentLogger,
+  silentMetrics,
+  TurnQueue,
+} from '@konsul/runtime/internal';
 import * as x509 from '@peculiar/x509';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { connectAtOnce } from '../../../../test/support/connect-at-once.js';

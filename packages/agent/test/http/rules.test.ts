@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { request as sendRequest } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 import { silentLogger } from '@konsul/runtime';
-import { CountingMetrics } from '@konsul/runtime/testing';
+import { CountingMetrics } from '@konsul/runtime/testing/internal';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { defaultSettings } from '../../src/config/defaults.js';
 import type { AclBearer, AclPermissions } from '../../src/request/access-rule.js';

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { CountingMetrics } from '@konsul/runtime/testing';
+import { CountingMetrics } from '@konsul/runtime/testing/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { HttpHarness } from './http-harness.js';
 

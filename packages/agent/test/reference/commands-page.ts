@@ -1,4 +1,4 @@
-import { examplesOf, type FlagSpec } from '@konsul/runtime/command-line';
+import { examplesOf, type FlagSpec } from '@konsul/runtime/command-line/internal';
 import { clientFlags, serverFlags } from '../../src/cli/client-flags.js';
 import { outputFlags } from '../../src/cli/commands/acl/output.js';
 import { examples } from '../../src/cli/examples.js';

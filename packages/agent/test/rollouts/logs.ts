@@ -1,6 +1,6 @@
 import type { RoleAction, WriteOperation } from '@konsul/replicator/core';
 import { seededRng } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { kvTable } from '../../src/features/data/kv/table.js';
 import { globalItemsOf } from '../../src/features/global/federation/global-items.js';
 import {

@@ -4,7 +4,7 @@ import type {
   RoleState,
   WriteOperation,
 } from '@konsul/replicator/core';
-import { hostOutputs, seededRng, silentLogger } from '@konsul/runtime';
+import { hostOutputs, seededRng, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import type { AgentContext } from '../../src/cluster/agent-context.js';
 import type { ServerModule } from '../../src/cluster/server-module.js';

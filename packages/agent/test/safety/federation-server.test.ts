@@ -1,5 +1,5 @@
 import { bootstrapState } from '@konsul/raft/core';
-import { type FederationRecord, homeOf } from '@konsul/replicator/core';
+import { type FederationRecord, homeOf } from '@konsul/replicator/core/internal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { finish, pass } from '../../../../test/support/steps.js';
 import { kvApply, kvGet, kvKeys, kvList } from '../../src/features/data/kv/endpoints.js';

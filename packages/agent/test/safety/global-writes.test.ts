@@ -1,10 +1,11 @@
-import { commandCodec, sealsOf } from '@konsul/replicator';
 import {
   claimOf,
   type FederationRecord,
   type RoleAction,
   syncedVersionOf,
-} from '@konsul/replicator/core';
+} from '@konsul/replicator/core/internal';
+import { sealsOf } from '@konsul/replicator/internal';
+import { commandCodec } from '@konsul/replicator/wire';
 import { RpcError } from '@konsul/rpc';
 import { describe, expect, test, vi } from 'vitest';
 import { finish, held, outcomeOf } from '../../../../test/support/steps.js';

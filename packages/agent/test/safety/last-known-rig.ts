@@ -1,4 +1,4 @@
-import { seededRng, silentLogger, silentMetrics, sleep } from '@konsul/runtime';
+import { seededRng, silentLogger, silentMetrics, sleep } from '@konsul/runtime/internal';
 import { VirtualClock, VirtualDisk } from '@konsul/simulation';
 import type { AgentConfig } from '../../src/config/agent-config.js';
 import { defaultSettings } from '../../src/config/defaults.js';

@@ -1,5 +1,9 @@
-import { type FederationRecord, itemKinds, type WriteOperation } from '@konsul/replicator/core';
-import { commandCodec, messageCodec, sealedCodec } from '@konsul/replicator/wire';
+import {
+  type FederationRecord,
+  itemKinds,
+  type WriteOperation,
+} from '@konsul/replicator/core/internal';
+import { commandCodec, messageCodec, sealedCodec } from '@konsul/replicator/wire/internal';
 import { describe, expect, test, vi } from 'vitest';
 import { aclAuthorizer } from '../../src/features/access/acl/authorizer.js';
 import {

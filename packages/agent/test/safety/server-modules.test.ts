@@ -1,6 +1,11 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import { RaftError } from '@konsul/raft';
-import { claimOf, itemKinds, type RoleAction, type WriteOperation } from '@konsul/replicator/core';
+import {
+  claimOf,
+  itemKinds,
+  type RoleAction,
+  type WriteOperation,
+} from '@konsul/replicator/core/internal';
 import { describe, expect, test, vi } from 'vitest';
 import { finish, held } from '../../../../test/support/steps.js';
 import { Consensus } from '../../src/cluster/consensus.js';

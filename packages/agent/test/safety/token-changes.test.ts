@@ -1,4 +1,4 @@
-import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { itemKinds, type WriteOperation } from '@konsul/replicator/core/internal';
 import { seededRng, writeFileAtomically } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
 import { expect, test, vi } from 'vitest';

@@ -1,4 +1,4 @@
-import { beginFault } from '@konsul/simulation';
+import { beginFault } from '@konsul/simulation/internal';
 import { describe, expect, test } from 'vitest';
 import type { SimulatedAgent } from '../../src/testing/index.js';
 import {

@@ -1,4 +1,5 @@
-import { type Rng, randomBetween } from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 import { kvTable } from '../../src/features/data/kv/table.js';
 import { treeOf } from '../../src/store/state.js';
 import { stateOfBackup } from '../support/backup-state.js';

@@ -1,4 +1,5 @@
-import { type Rng, randomBelow, randomBetween } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
+import { type Rng, randomBelow } from '@konsul/runtime/internal';
 import type { ApiAnswer, ApiRequestOptions, SimulatedFederation } from '../../src/testing/index.js';
 import type { Held, KeyHistory, KeyInput, KeyOutput, Owner } from './locked-key-model.js';
 

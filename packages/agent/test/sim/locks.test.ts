@@ -1,4 +1,5 @@
-import { randomBelow, randomBetween } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
+import { randomBelow } from '@konsul/runtime/internal';
 import { checkLinearizability } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import { type SimulatedFederation, simulateFederation } from '../../src/testing/index.js';

@@ -1,4 +1,4 @@
-import { randomRatio } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
 import type { NetworkEvent } from '@konsul/simulation';
 import { onTestFinished, vi } from 'vitest';
 import { Applications } from '../../../../test/support/load/machines/applications.mjs';

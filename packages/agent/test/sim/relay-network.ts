@@ -1,5 +1,6 @@
-import { ReconnectPolicy, RpcError } from '@konsul/rpc';
-import { type Clock, type Rng, randomBetween } from '@konsul/runtime';
+import { ReconnectPolicy, RpcError } from '@konsul/rpc/internal';
+import type { Clock, Rng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 import type { VirtualClock } from '@konsul/simulation';
 
 /**

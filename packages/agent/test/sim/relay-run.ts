@@ -1,4 +1,5 @@
-import { type Rng, randomBelow, randomBetween, seededRng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
+import { type Rng, randomBelow, seededRng } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { kvApply, kvGet } from '../../src/features/data/kv/endpoints.js';
 import { RequestError } from '../../src/request/request-error.js';

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { type Rng, randomBelow, randomBetween } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
+import { type Rng, randomBelow } from '@konsul/runtime/internal';
 import type { Link } from './relay-network.js';
 import type { RelayPolicy } from './relay-oracle.js';
 

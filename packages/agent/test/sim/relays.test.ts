@@ -1,4 +1,4 @@
-import { decodeAdverts, encodeAdverts } from '@konsul/federation-router';
+import { decodeAdverts, encodeAdverts } from '@konsul/federation-router/internal';
 import { RpcError } from '@konsul/rpc';
 import { describe, expect, test } from 'vitest';
 import { isMalformed } from '../../src/store/codec.js';

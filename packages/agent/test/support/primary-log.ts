@@ -1,4 +1,4 @@
-import { itemKinds, type RoleAction, type WriteOperation } from '@konsul/replicator/core';
+import { itemKinds, type RoleAction, type WriteOperation } from '@konsul/replicator/core/internal';
 import { globalValue } from '../../src/features/data/kv/global-keys.js';
 import { federationCommand } from '../../src/features/global/federation/commands.js';
 import type { FederationResult } from '../../src/features/global/federation/reduce.js';

@@ -1,5 +1,6 @@
 import ts from 'typescript';
 import { compile, type Declarations } from './declarations.js';
+import type { Names } from './public-names.js';
 import { TypeComparison } from './type-comparison.js';
 
 /** The parts of an entry of `ApiRoutes`, as the caller of the route sees them. */
@@ -10,10 +11,15 @@ const ROUTE_PARTS = {
   errorResponse: 'output',
 } as const;
 
-/** The changes of exports, and of the parameters and fields of routes, that can break a program. */
+/**
+ * The changes of exports, and of the parameters and fields of routes, that can break a program.
+ *
+ * @param promised the exports of `released` to compare.
+ */
 export function exportBreaks(
   released: Declarations,
   present: Declarations,
+  promised: Names,
   checkout: string,
 ): string[] {
   const { checker, moduleOf } = compile([released, present], checkout);
@@ -21,22 +27,26 @@ export function exportBreaks(
   const resolved = (symbol: ts.Symbol): ts.Symbol =>
     symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
-  function typeBreaks(old: ts.Symbol, next: ts.Symbol, path: string): string[] {
-    const exported = new Map(checker.getExportsOfModule(next).map((each) => [each.name, each]));
-    return checker.getExportsOfModule(old).flatMap((symbol) => {
-      const { name } = symbol;
-      const partner = exported.get(name);
-      if (partner === undefined) return [`${path}.${name} is removed`];
-      const [before, after] = [resolved(symbol), resolved(partner)];
-      if (before.flags & ts.SymbolFlags.Module) return typeBreaks(before, after, `${path}.${name}`);
-      if (!(before.flags & ts.SymbolFlags.Type)) return [];
+  function nameBreaks(name: string, old: ts.Symbol, next: ts.Symbol, entry: string): string[] {
+    const path = `${entry}.${name}`;
+    const [before, after] = [old, next].map((module) => {
+      const symbol = checker.tryGetMemberInModuleExports(name, module);
+      return symbol && resolved(symbol);
+    });
+    if (before === undefined || after === undefined) return [`${path} is removed`];
+    const found: string[] = [];
+    if (before.flags & ts.SymbolFlags.Value) {
+      if (!(after.flags & ts.SymbolFlags.Value)) return [`${path} is removed`];
+      const [older, newer] = [checker.getTypeOfSymbol(before), checker.getTypeOfSymbol(after)];
+      found.push(...comparison.breaks(older, newer, { path, direction: 'output' }));
+    }
+    if (before.flags & ts.SymbolFlags.Type) {
       const older = checker.getDeclaredTypeOfSymbol(before);
       const newer = checker.getDeclaredTypeOfSymbol(after);
-      return [
-        ...comparison.breaks(older, newer, { path: name, direction: 'unknown' }),
-        ...(name === 'ApiRoutes' ? routeBreaks(older, newer) : []),
-      ];
-    });
+      found.push(...comparison.breaks(older, newer, { path: name, direction: 'unknown' }));
+      if (name === 'ApiRoutes') found.push(...routeBreaks(older, newer));
+    }
+    return found;
   }
 
   function routeBreaks(old: ts.Type, next: ts.Type): string[] {
@@ -58,12 +68,11 @@ export function exportBreaks(
     );
   }
 
-  const found = Object.keys(released.entries).flatMap((path) => {
-    const [old, next] = [moduleOf(released, path), moduleOf(present, path)];
-    if (old === undefined || next === undefined) return [`${path} is removed`];
-    const [older, newer] = [checker.getTypeOfSymbol(old), checker.getTypeOfSymbol(next)];
-    const values = comparison.breaks(older, newer, { path, direction: 'output' });
-    return [...values, ...typeBreaks(old, next, path)];
+  const found = Object.entries(promised).flatMap(([entry, names]) => {
+    const [old, next] = [moduleOf(released, entry), moduleOf(present, entry)];
+    return names.flatMap((name) =>
+      old && next ? nameBreaks(name, old, next, entry) : [`${entry} is removed`],
+    );
   });
   return [...new Set(found)];
 }

@@ -32,10 +32,11 @@ describe('exports', () => {
     entries: { [entry]: 'lib/index.ts' },
     files: { 'lib/index.ts': code },
   });
+  const ALL = 'Options Clock Status Event Unused Pool open limit ApiRoutes'.split(' ');
   const breaksAfter = (edits: readonly (readonly [string, string, ...string[]])[]): string[] => {
     for (const [old] of edits) expect(RELEASED).toContain(old);
     const code = edits.reduce((text, [old, next]) => text.replace(old, next), RELEASED);
-    return exportBreaks(packageOf(RELEASED), packageOf(code), rootDirectory);
+    return exportBreaks(packageOf(RELEASED), packageOf(code), { lib: ALL }, rootDirectory);
   };
 
   test('each kind of break is named', () => {
@@ -61,8 +62,15 @@ describe('exports', () => {
   });
 
   test('a removed entry point is named', () => {
-    const found = exportBreaks(packageOf(RELEASED), packageOf(RELEASED, 'other'), rootDirectory);
+    const next = packageOf(RELEASED, 'other');
+    const found = exportBreaks(packageOf(RELEASED), next, { lib: ALL }, rootDirectory);
     expect(found).toEqual(['lib is removed']);
+  });
+
+  test('a name that was not promised may go', () => {
+    const next = packageOf(RELEASED.replace('type Unused', 'type Other'));
+    const promised = { lib: ALL.filter((name) => name !== 'Unused') };
+    expect(exportBreaks(packageOf(RELEASED), next, promised, rootDirectory)).toEqual([]);
   });
 
   test("a parameter may take the base of one of Konsul's objects, and a result may not give it", () => {
@@ -72,7 +80,7 @@ describe('exports', () => {
         export interface Store extends Calls { watch(): void }
         export declare function use(store: ${parameter}): ${result};`);
     const breaksOf = (next: Declarations) =>
-      exportBreaks(codeWith('Store', 'Store'), next, rootDirectory);
+      exportBreaks(codeWith('Store', 'Store'), next, { lib: ['Store', 'use'] }, rootDirectory);
     expect(breaksOf(codeWith('Calls', 'Store'))).toEqual([]);
     expect(breaksOf(codeWith('Store', 'Calls'))).toEqual(['Store.watch is removed']);
   });

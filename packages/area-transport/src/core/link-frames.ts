@@ -1,4 +1,4 @@
-import { FRAME_HEADER_BYTES, FrameDecoder, writeFrameLength } from '@konsul/rpc/core';
+import { FRAME_HEADER_BYTES, FrameDecoder, writeFrameLength } from '@konsul/rpc/core/internal';
 
 /** Kinds of frames: the first byte of each frame. */
 const ANNOUNCE = 1;

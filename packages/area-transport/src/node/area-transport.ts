@@ -20,10 +20,11 @@ import {
   option,
   type StreamTransport,
   systemClock,
-} from '@konsul/runtime';
-import { disposableTransport, type SwimTransport } from '@konsul/swim';
+} from '@konsul/runtime/internal';
+import { disposableTransport, type SwimTransport } from '@konsul/swim/internal';
 import { type AreaTransportTuning, resolveTuning, TUNING_RULES } from '../config.js';
-import { areaKey, datacenterOfMember, encodeAnnounce } from '../core/index.js';
+import { areaKey, datacenterOfMember } from '../core/area-key.js';
+import { encodeAnnounce } from '../core/link-frames.js';
 import { AreaTransportError, refuseOption } from '../errors.js';
 import { PacketIngest } from './packet-ingest.js';
 import { type PacketDropReason, PacketLink } from './packet-link.js';

@@ -1,7 +1,7 @@
 import type { ByteStream, ByteStreamHandlers } from '@konsul/runtime';
-import { CountingMetrics, ManualClock } from '@konsul/runtime/testing';
+import { CountingMetrics, ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
-import { encodeAnnounce, encodePacket, joinFrames } from '../core/index.js';
+import { encodeAnnounce, encodePacket, joinFrames } from '../core/link-frames.js';
 import { PacketIngest } from './packet-ingest.js';
 
 /** An accepted connection whose other end is the test. */

@@ -7,8 +7,8 @@ import {
   type Metrics,
   parseEndpoint,
   wantsLabels,
-} from '@konsul/runtime';
-import { encodePong, LinkDecoder, type LinkFrame } from '../core/index.js';
+} from '@konsul/runtime/internal';
+import { encodePong, LinkDecoder, type LinkFrame } from '../core/link-frames.js';
 
 export interface PacketIngestOptions {
   readonly receive: DatagramHandler;

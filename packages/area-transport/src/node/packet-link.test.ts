@@ -1,7 +1,7 @@
 import type { PooledStream } from '@konsul/rpc';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
-import { encodeAnnounce, LinkDecoder } from '../core/index.js';
+import { encodeAnnounce, LinkDecoder } from '../core/link-frames.js';
 import { PacketLink } from './packet-link.js';
 
 /** A connection that remembers what kinds of frames were written to it. */

@@ -1,13 +1,14 @@
 import type { PooledStream } from '@konsul/rpc';
-import { type Cancel, type Clock, labelMessage, moveLabels, wantsLabels } from '@konsul/runtime';
 import {
-  encodePacket,
-  encodePing,
-  joinFrames,
-  LinkDecoder,
-  LinkMonitor,
-  PacketQueue,
-} from '../core/index.js';
+  type Cancel,
+  type Clock,
+  labelMessage,
+  moveLabels,
+  wantsLabels,
+} from '@konsul/runtime/internal';
+import { encodePacket, encodePing, joinFrames, LinkDecoder } from '../core/link-frames.js';
+import { LinkMonitor } from '../core/link-monitor.js';
+import { PacketQueue } from '../core/packet-queue.js';
 
 /** Reasons for dropping a packet instead of sending it. */
 export type PacketDropReason =

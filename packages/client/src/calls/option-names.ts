@@ -1,4 +1,8 @@
-import { normalizeOptions, type OptionNames, type OptionReport } from '@konsul/runtime/core';
+import {
+  normalizeOptions,
+  type OptionNames,
+  type OptionReport,
+} from '@konsul/runtime/core/internal';
 import { ApiError } from '../errors.js';
 import type { UntypedOptions } from './call-options.js';
 

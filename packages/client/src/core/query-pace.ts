@@ -1,4 +1,4 @@
-import { backoffMs, type Rng } from '@konsul/runtime/core';
+import { backoffMs, type Rng } from '@konsul/runtime/core/internal';
 
 /** The version of an answer: its index or its hash, as text, because some indexes have 64 bits. */
 export interface Position {

@@ -1,4 +1,4 @@
-import { decodeText } from '@konsul/runtime';
+import { decodeText } from '@konsul/runtime/internal';
 import { type AgentVariables, agentVariables, parseAgentAddress } from '../calls/agent-settings.js';
 import { ApiError } from '../errors.js';
 import { followFile, followFolder } from './followed-file.js';

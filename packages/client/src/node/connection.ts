@@ -7,7 +7,7 @@ import {
   option,
   systemClock,
   warnOnce,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { readNames } from '../calls/option-names.js';
 import type { Timers } from '../calls/timers.js';
 import type { Transport } from '../calls/transport.js';

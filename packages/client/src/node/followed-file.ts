@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText, systemClock } from '@konsul/runtime';
+import { decodeText, systemClock } from '@konsul/runtime/internal';
 import type { NamedValue } from '../calls/agent-settings.js';
 import { ApiError } from '../errors.js';
 

@@ -1,4 +1,4 @@
-import { sleep, systemClock } from '@konsul/runtime';
+import { sleep, systemClock } from '@konsul/runtime/internal';
 import { Answer } from '../calls/answer.js';
 import { linkedController, sleepUntil, type Timers } from '../calls/timers.js';
 import type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';

@@ -2,7 +2,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext, type SecureContext } from 'node:tls';
-import { lookUpHost, trustAnchors } from '@konsul/runtime';
+import { lookUpHost, trustAnchors } from '@konsul/runtime/internal';
 import type { HttpRequest, HttpResponse, QueuePlace, Transport } from '../calls/transport.js';
 import { ApiError } from '../errors.js';
 import { CallQueue } from './call-queue.js';

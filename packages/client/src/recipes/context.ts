@@ -1,3 +1,4 @@
+import type { OptionNames, Rng } from '@konsul/runtime/core/internal';
 import {
   type Clock,
   checkOptions,
@@ -7,8 +8,7 @@ import {
   option,
   parseGoDurationMs,
   silentLogger,
-} from '@konsul/runtime';
-import type { OptionNames, Rng } from '@konsul/runtime/core';
+} from '@konsul/runtime/internal';
 import type { ApiClient } from '../calls/api-client.js';
 import { readNames } from '../calls/option-names.js';
 import type { QueuePlace } from '../calls/transport.js';

@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import type { KvPair } from '../api/kv.js';
 import type { CommonQuery, ConsistencyQuery, Uint64 } from '../api/shared.js';
 import type { RequestOptions } from '../calls/call-options.js';

@@ -1,5 +1,5 @@
-import { describeValue } from '@konsul/runtime';
-import type { OptionNames } from '@konsul/runtime/core';
+import type { OptionNames } from '@konsul/runtime/core/internal';
+import { describeValue } from '@konsul/runtime/internal';
 import type { RequestOptions } from '../calls/call-options.js';
 import {
   READ_ALIASES,

@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { linkedController, sleepUntil } from '../calls/timers.js';
 import { CALL_MS_MAX, type Context, checkArgument } from './context.js';
 import { Contender, type HeldLock, type LockOptions, type Term } from './lock.js';

@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import type { KvPair } from '../api/kv.js';
 import type { Answer } from '../calls/answer.js';
 import type { Attempt } from '../calls/blocking-query.js';

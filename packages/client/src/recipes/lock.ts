@@ -1,4 +1,4 @@
-import { type OptionRules, option } from '@konsul/runtime';
+import { type OptionRules, option } from '@konsul/runtime/internal';
 import type { KvPair } from '../api/kv.js';
 import type { Answer } from '../calls/answer.js';
 import { linkedController, sleepUntil } from '../calls/timers.js';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
-import { type OptionRules, option } from '@konsul/runtime';
-import { randomUuid } from '@konsul/runtime/core';
+import { randomUuid } from '@konsul/runtime/core/internal';
+import { type OptionRules, option } from '@konsul/runtime/internal';
 import type { AgentServiceRegistration } from '../api/index.js';
 import { linkedController, sleepUntil } from '../calls/timers.js';
 import { isApiError } from '../errors.js';

@@ -1,4 +1,4 @@
-import { backoffMs } from '@konsul/runtime/core';
+import { backoffMs } from '@konsul/runtime/core/internal';
 import type { Answer } from '../calls/answer.js';
 import { sleepUntil } from '../calls/timers.js';
 import { RETRY_MS_MIN } from '../core/query-pace.js';

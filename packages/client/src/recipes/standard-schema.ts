@@ -1,4 +1,4 @@
-import { decodeText, describeIssues, type StandardSchema } from '@konsul/runtime';
+import { decodeText, describeIssues, type StandardSchema } from '@konsul/runtime/internal';
 import { ApiError } from '../errors.js';
 
 export type { StandardSchema };

@@ -1,12 +1,12 @@
 import { lstat } from 'node:fs/promises';
+import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line/internal';
 import {
   Cancellation,
   type Endpoint,
   escapeControls,
   nodeDisk,
   parseEndpoint,
-} from '@konsul/runtime';
-import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line';
+} from '@konsul/runtime/internal';
 import { COPY_EXPECT } from '../core/member.js';
 import { isClusterError } from '../errors.js';
 import type { BackupInfo } from '../group.js';

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { type ConnectionPool, createConnectionPool, isRpcError, type Peer } from '@konsul/rpc';
-import { type Endpoint, formatEndpoint, silentLogger } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, silentLogger } from '@konsul/runtime/internal';
 import { reasonOf } from '../errors.js';
 import { chainFault } from '../node/certificate-chain.js';
 import { chainIn } from '../node/certificate-watch.js';

@@ -1,5 +1,11 @@
-import { type Clock, type Disk, escapeControls, type Network, type Rng } from '@konsul/runtime';
 import type { CommandCall, CommandProcess } from '@konsul/runtime/command-line';
+import {
+  type Clock,
+  type Disk,
+  escapeControls,
+  type Network,
+  type Rng,
+} from '@konsul/runtime/internal';
 import type { HostLookup } from '@konsul/swim';
 
 /** The process and the machine under the command; tests replace them. */

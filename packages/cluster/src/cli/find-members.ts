@@ -1,5 +1,5 @@
-import { dial, isRpcError } from '@konsul/rpc';
-import { type Endpoint, formatEndpoint, systemReason } from '@konsul/runtime';
+import { dial, isRpcError } from '@konsul/rpc/internal';
+import { type Endpoint, formatEndpoint, systemReason } from '@konsul/runtime/internal';
 import { someOf } from '../core/member.js';
 import { PORT_COUNT, portsOf } from '../core/peer-addresses.js';
 import { failureOf } from '../errors.js';

@@ -1,4 +1,4 @@
-import { suggestion } from '@konsul/runtime/core';
+import { suggestion } from '@konsul/runtime/core/internal';
 import type { ListOptions } from '../store/api/key-types.js';
 import type { JobState } from '../store/api/queue.js';
 import type { Part } from '../store/clients/protocol.js';

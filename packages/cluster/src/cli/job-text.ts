@@ -1,5 +1,5 @@
-import { escapeControls } from '@konsul/runtime';
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
+import { escapeControls } from '@konsul/runtime/internal';
 import type { JobInfo, JobState, QueueStatus } from '../store/api/queue.js';
 import { jsonOf, shortened, valueText } from './value-text.js';
 

@@ -1,5 +1,5 @@
-import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line';
-import { suggestion } from '@konsul/runtime/core';
+import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line/internal';
+import { suggestion } from '@konsul/runtime/core/internal';
 import { DEFAULT_PAGE_LENGTH } from '../store/api/limits.js';
 import type { JobState } from '../store/api/queue.js';
 import { CommandError, type Context, EXIT_FAILED, jsonText } from './context.js';

@@ -1,5 +1,5 @@
-import { escapeControls } from '@konsul/runtime';
-import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line/internal';
+import { escapeControls } from '@konsul/runtime/internal';
 import { CommandError, type Context, EXIT_FAILED, jsonText } from './context.js';
 import { CONNECTION_FLAGS, CREDENTIALS_HELP } from './settings.js';
 import { hasRoundedNumber, jsonOf, looksLikeJson, valueOfJson, valueText } from './value-text.js';

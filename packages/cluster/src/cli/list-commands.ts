@@ -1,4 +1,9 @@
-import { booleanFlags, type Command, formatTable, valueFlags } from '@konsul/runtime/command-line';
+import {
+  booleanFlags,
+  type Command,
+  formatTable,
+  valueFlags,
+} from '@konsul/runtime/command-line/internal';
 import { DEFAULT_PAGE_LENGTH, PAGE_LENGTH_MAX } from '../store/api/limits.js';
 import type { Part } from '../store/clients/protocol.js';
 import { CommandError, type Context, EXIT_FAILED, jsonText } from './context.js';

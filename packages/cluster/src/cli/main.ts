@@ -1,6 +1,6 @@
 import { nodeDisk, systemClock } from '@konsul/runtime';
 import { commandProcess } from '@konsul/runtime/command-line';
-import { systemLookup } from '@konsul/swim';
+import { systemLookup } from '@konsul/swim/internal';
 import { runCli } from './program.js';
 
 /** Runs a command line in this process. @returns the exit code. */

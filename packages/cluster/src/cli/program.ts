@@ -1,5 +1,5 @@
-import { escapeControls } from '@konsul/runtime';
 import { runProgram } from '@konsul/runtime/command-line';
+import { escapeControls } from '@konsul/runtime/internal';
 import { reasonOf } from '../errors.js';
 import { backupCommand } from './backup-command.js';
 import { CommandError, type Context, type Surroundings } from './context.js';

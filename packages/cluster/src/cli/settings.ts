@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { getSystemErrorMap } from 'node:util';
 import type { TlsCredentials } from '@konsul/rpc';
 import type { Endpoint } from '@konsul/runtime';
-import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import type { ClusterCertificates, ClusterOptions } from '../cluster.js';
 import { isClusterError } from '../errors.js';
 import { credentialsOf } from '../node/tls.js';

@@ -1,4 +1,4 @@
-import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type Command, valueFlags } from '@konsul/runtime/command-line/internal';
 import { Client } from './client.js';
 import { CommandError, type Context, EXIT_FAILED, jsonText } from './context.js';
 import { findMembers } from './find-members.js';

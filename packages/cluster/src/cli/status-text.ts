@@ -1,5 +1,5 @@
-import { escapeControls } from '@konsul/runtime';
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
+import { escapeControls } from '@konsul/runtime/internal';
 import type { GroupReport, MemberReport, ServerReport, StatusReport } from './status-report.js';
 
 const SERVER_TITLES = ['Role', 'Applied', 'Committed', 'Lag'];

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { escapeControls } from '@konsul/runtime';
+import { escapeControls } from '@konsul/runtime/internal';
 import { decodeValue, encodeTyped } from '../wire/json.js';
 import { CommandError } from './context.js';
 

@@ -1,4 +1,4 @@
-import { formatEndpoint, silentLogger } from '@konsul/runtime';
+import { formatEndpoint, silentLogger } from '@konsul/runtime/internal';
 import { isClusterError } from '../errors.js';
 import { type OpenClient, openClient } from '../store/clients/connect-store.js';
 import type { WaitOptions } from '../wait-options.js';

@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint } from '@konsul/runtime/core';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/core/internal';
 import { someOf } from './member.js';
 
 /** Gossip reaches a member about every second, so a longer silence is a reason to check. */

@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint } from '@konsul/runtime/core';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/core/internal';
 import { isAlive, type Member } from './member.js';
 
 /** A member takes the first free one of this many ports. */

@@ -1,7 +1,7 @@
 // A storage adapter for Keyv 4, 5 and 6, and so for cache-manager.
 
 import { EventEmitter } from 'node:events';
-import { type OptionRules, option } from '@konsul/runtime';
+import { type OptionRules, option } from '@konsul/runtime/internal';
 import { isClusterError, reasonOf } from '../errors.js';
 import { checked } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';

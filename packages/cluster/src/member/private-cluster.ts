@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { disposable, option } from '@konsul/runtime';
+import { disposable, option } from '@konsul/runtime/internal';
 import type { Cluster, ClusterOptions } from '../cluster.js';
 import { ClusterError, closedError, reasonOf, refuseOption } from '../errors.js';
 import type { GivenReplicateOptions } from '../group.js';

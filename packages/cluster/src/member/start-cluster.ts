@@ -5,8 +5,8 @@ import {
   type EventHub,
   HubSource,
   realTimers,
-} from '@konsul/runtime';
-import { systemLookup } from '@konsul/swim';
+} from '@konsul/runtime/internal';
+import { systemLookup } from '@konsul/swim/internal';
 import type {
   Cluster,
   ClusterEvents,

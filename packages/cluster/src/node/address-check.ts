@@ -5,7 +5,7 @@ import {
   formatEndpoint,
   parseEndpoint,
   shuffle,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import {
   AddressProof,
   type DialReport,

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { Cancellation, systemClock } from '@konsul/runtime';
+import { Cancellation, systemClock } from '@konsul/runtime/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { freePort } from '../../../../test/support/free-port.js';
 import { probeBlocked } from './blocked-probe.js';

@@ -7,7 +7,7 @@ import {
   type Network,
   sourceAddress,
   streamSocket,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 
 const CONNECT_MS = 2_000;
 /** A process whose event loop turns closes the connection within this time, and a round trip. */

@@ -5,8 +5,8 @@ import {
   type RpcErrorCode,
   type RpcHandler,
   type TypedMethod,
-} from '@konsul/rpc';
-import { option } from '@konsul/runtime';
+} from '@konsul/rpc/internal';
+import { option } from '@konsul/runtime/internal';
 import type {
   ClusterCallOptions,
   ClusterMember,

@@ -1,5 +1,11 @@
 import { isIP } from 'node:net';
-import { Cancellation, type Endpoint, FaultLog, formatEndpoint, shuffle } from '@konsul/runtime';
+import {
+  Cancellation,
+  type Endpoint,
+  FaultLog,
+  formatEndpoint,
+  shuffle,
+} from '@konsul/runtime/internal';
 import {
   type Alias,
   type PeersView,

@@ -11,7 +11,7 @@ import {
   nodeDisk,
   type Rng,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { ClusterOptions } from '../cluster.js';
 import type { Place } from '../core/placement/place.js';
 import { placeFrom } from '../place-options.js';

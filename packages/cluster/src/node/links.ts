@@ -7,7 +7,7 @@ import {
   type RpcHandler,
   type RpcServer,
 } from '@konsul/rpc';
-import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { Cancellation, type CancelSignal } from '@konsul/runtime/internal';
 import type { GroupKind } from '../core/group-kind.js';
 import type { Member } from '../core/member.js';
 import { reasonOf } from '../errors.js';

@@ -5,7 +5,7 @@ import {
   type DatagramTransport,
   type Endpoint,
   formatEndpoint,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { createHashRing, createSerf, type HashRing, type Serf, type Tags } from '@konsul/serf';
 import { type GroupKind, STORE_VERSION } from '../core/group-kind.js';
 import { isAlive, type Member, type Server } from '../core/member.js';

@@ -1,6 +1,16 @@
 import { isIPv4 } from 'node:net';
-import { type Clock, type Endpoint, machineAddresses, parseEndpoint } from '@konsul/runtime';
-import { announcedAddress, announcedHost, formatAddress, parseAddress } from '@konsul/swim';
+import {
+  type Clock,
+  type Endpoint,
+  machineAddresses,
+  parseEndpoint,
+} from '@konsul/runtime/internal';
+import {
+  announcedAddress,
+  announcedHost,
+  formatAddress,
+  parseAddress,
+} from '@konsul/swim/internal';
 import type { ClusterOptions } from '../cluster.js';
 import type { MachineView } from '../core/address-proof.js';
 import { reasonOf, refuseOption } from '../errors.js';

@@ -6,7 +6,7 @@ import {
   isRpcError,
   RpcError,
   type RpcHandler,
-} from '@konsul/rpc';
+} from '@konsul/rpc/internal';
 import {
   type Cancel,
   Cancellation,
@@ -14,7 +14,7 @@ import {
   type Clock,
   createOccasionalLog,
   type OccasionalLog,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { failureOf } from '../errors.js';
 import type { Host } from './host.js';
 import type { Port } from './port.js';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { CancelSignal, Clock, Endpoint } from '@konsul/runtime';
-import { formatAddress, type HostLookup, parseAddress } from '@konsul/swim';
+import { formatAddress, type HostLookup, parseAddress } from '@konsul/swim/internal';
 import { Changes } from './waiting.js';
 
 const LOOKUP_TIMEOUT_MS = 5_000;

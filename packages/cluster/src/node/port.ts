@@ -7,8 +7,8 @@ import {
   type PortListener,
   type ProtocolRoute,
   type TlsCredentials,
-} from '@konsul/rpc';
-import { type Endpoint, formatEndpoint, type Network } from '@konsul/runtime';
+} from '@konsul/rpc/internal';
+import { type Endpoint, formatEndpoint, type Network } from '@konsul/runtime/internal';
 import { PORT_COUNT } from '../core/peer-addresses.js';
 import { ClusterError, failureOf } from '../errors.js';
 import { type Probe, probeBlocked } from './blocked-probe.js';

@@ -10,8 +10,8 @@ import {
   isRpcError,
   type TlsCredentials,
   type TlsMaterial,
-} from '@konsul/rpc';
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+} from '@konsul/rpc/internal';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import type { ClusterCertificates, ClusterOptions } from '../cluster.js';
 import { refuseOption } from '../errors.js';
 import { secretsOf, textOf } from '../options.js';

@@ -1,4 +1,5 @@
-import { createProtocolStreamTransport, FrameDecoder } from '@konsul/rpc';
+import { createProtocolStreamTransport } from '@konsul/rpc';
+import { FrameDecoder } from '@konsul/rpc/core';
 import type { ByteStream, Cancel, Clock, StreamTransport } from '@konsul/runtime';
 import type { Member } from '../core/member.js';
 import type { TopicBatch } from '../core/topic-batch.js';

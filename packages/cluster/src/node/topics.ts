@@ -1,4 +1,10 @@
-import { createOccasionalLog, Driver, type OccasionalLog, option, pick } from '@konsul/runtime';
+import {
+  createOccasionalLog,
+  Driver,
+  type OccasionalLog,
+  option,
+  pick,
+} from '@konsul/runtime/internal';
 import type { MessageSource, SubscribeOptions, Topic } from '../cluster.js';
 import type { Member } from '../core/member.js';
 import type { TopicBatch } from '../core/topic-batch.js';

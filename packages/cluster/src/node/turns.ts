@@ -1,4 +1,4 @@
-import { type Clock, type Pace, paceOf } from '@konsul/runtime';
+import { type Clock, type Pace, paceOf } from '@konsul/runtime/internal';
 
 /** The package shares the event loop with a service, so its own work pauses after this time. */
 export const TURN_MS = 4;

@@ -1,6 +1,6 @@
 // The counters of express-rate-limit in the store.
 
-import { describeValue, type OptionRules, option, systemClock } from '@konsul/runtime';
+import { describeValue, type OptionRules, option, systemClock } from '@konsul/runtime/internal';
 import { reasonOf, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';

@@ -1,7 +1,7 @@
 // Sessions of express-session and @fastify/session in the store.
 
 import { EventEmitter } from 'node:events';
-import { type OptionRules, option, realTimers } from '@konsul/runtime';
+import { type OptionRules, option, realTimers } from '@konsul/runtime/internal';
 import { reasonOf, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { types } from 'node:util';
-import { type Logger, type OptionRules, option } from '@konsul/runtime';
+import { type Logger, type OptionRules, option } from '@konsul/runtime/internal';
 import type { Adapter, ClusterMessage, ClusterResponse } from 'socket.io-adapter';
 // An import by name would fail with an older version, before its check.
 import * as adapters from 'socket.io-adapter';

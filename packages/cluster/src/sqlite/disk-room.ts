@@ -1,5 +1,5 @@
 import { accessSync, constants, statfsSync } from 'node:fs';
-import { freeBytesOf } from '@konsul/runtime';
+import { freeBytesOf } from '@konsul/runtime/internal';
 import { numbersOf, type SqliteDatabase } from './driver.js';
 
 const ROOM_BYTES_MIN = 16 * 1024 * 1024;

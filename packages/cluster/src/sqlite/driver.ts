@@ -1,4 +1,4 @@
-import { isError } from '@konsul/runtime';
+import { isError } from '@konsul/runtime/internal';
 
 /** The part of a prepared statement that the cluster uses. */
 export interface SqliteStatement {

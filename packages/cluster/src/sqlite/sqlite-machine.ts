@@ -1,5 +1,5 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
-import { checkOptions, disposable, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, disposable, type OptionRules, option } from '@konsul/runtime/internal';
 import { ClusterError, reasonOf, refuseOption } from '../errors.js';
 import type { AuditPart, CommandContext, DiskMachine, MachineRecords } from '../group.js';
 import { isAsync, refusePromise } from '../options.js';

@@ -6,7 +6,7 @@ import {
   type OccasionalLog,
   type OptionRule,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { standardErrorLogger } from '../node/host.js';
 import { WAIT_RULES } from '../options.js';
 import type { WaitOptions } from '../wait-options.js';

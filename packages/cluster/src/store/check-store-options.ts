@@ -1,4 +1,4 @@
-import { type OptionRules, option } from '@konsul/runtime';
+import { type OptionRules, option } from '@konsul/runtime/internal';
 import { STORE_VERSION } from '../core/group-kind.js';
 import { refuseOption } from '../errors.js';
 import { CLIENT_COUNT_MAX } from '../node/port.js';

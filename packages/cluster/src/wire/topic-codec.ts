@@ -1,4 +1,4 @@
-import { FRAME_HEADER_BYTES, writeFrameLength } from '@konsul/rpc';
+import { FRAME_HEADER_BYTES, writeFrameLength } from '@konsul/rpc/internal';
 import type { TopicBatch } from '../core/topic-batch.js';
 import type { Publisher } from '../core/topic-receiver.js';
 import { type Json, textOfBytes } from './json.js';

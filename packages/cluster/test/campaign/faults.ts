@@ -1,5 +1,5 @@
-import { pick, randomBelow, shuffle } from '@konsul/runtime';
-import { beginFault, generateDeploymentPlan } from '@konsul/simulation';
+import { pick, randomBelow, shuffle } from '@konsul/runtime/internal';
+import { beginFault, generateDeploymentPlan } from '@konsul/simulation/internal';
 
 export const FAULTS_MS = 16_000;
 export const STRANGER = 'x';

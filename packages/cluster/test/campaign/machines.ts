@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { applyCommand, emptyState } from './programs.js';
 
 const PART_ROWS = 40;

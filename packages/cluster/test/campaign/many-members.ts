@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 import { simulatedCluster, whoAreYou } from '../simulated-cluster.js';
 
 /** The longest time from a fault, or from its end, until all lists are right and stay so. */

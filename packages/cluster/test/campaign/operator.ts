@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow, shuffle } from '@konsul/runtime';
+import { pick, randomBelow, shuffle } from '@konsul/runtime/internal';
 
 /** The steps of scenes: those that a platform or a person takes, and the waits between them. */
 export class Operator {

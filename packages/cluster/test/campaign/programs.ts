@@ -1,4 +1,4 @@
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 import { z } from 'zod';
 
 const commands = z.object({ add: z.string(), tree: z.unknown().optional() });

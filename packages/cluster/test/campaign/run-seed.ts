@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow, seededRng, silentLogger } from '@konsul/runtime';
+import { pick, randomBelow, seededRng, silentLogger } from '@konsul/runtime/internal';
 import { startCluster } from '../../src/index.js';
 import { simulatedCluster } from '../simulated-cluster.js';
 import { Advice } from './advice.js';

@@ -1,4 +1,5 @@
-import { pick, randomBelow, randomBetween } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 
 /** A member installs a snapshot only if it lacks entries from before this many. */
 const FILLER_COUNT = 16_500;

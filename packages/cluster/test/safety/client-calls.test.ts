@@ -1,4 +1,4 @@
-import { Cancellation } from '@konsul/runtime';
+import { Cancellation } from '@konsul/runtime/internal';
 import { describe, expect, test, vi } from 'vitest';
 import { AnswerTable } from '../../src/core/answer-table.js';
 import { ClientCalls } from '../../src/store/clients/client-calls.js';

@@ -1,4 +1,4 @@
-import { Cancellation, hostOutputs, silentLogger } from '@konsul/runtime';
+import { Cancellation, hostOutputs, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test, vi } from 'vitest';
 import { held, nextTurn, outcomeOf, pass } from '../../../../test/support/steps.js';

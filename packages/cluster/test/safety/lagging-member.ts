@@ -1,4 +1,4 @@
-import { Cancellation, hostOutputs, silentLogger } from '@konsul/runtime';
+import { Cancellation, hostOutputs, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { finish } from '../../../../test/support/steps.js';
 import { MemberAccess } from '../../src/store/access/member-access.js';

@@ -1,5 +1,5 @@
 import { RpcError } from '@konsul/rpc';
-import { hostOutputs, seededRng, silentLogger } from '@konsul/runtime';
+import { hostOutputs, seededRng, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test, vi } from 'vitest';
 import { finish, held, pass } from '../../../../test/support/steps.js';

@@ -1,4 +1,4 @@
-import { pick, randomBelow, seededRng } from '@konsul/runtime';
+import { pick, randomBelow, seededRng } from '@konsul/runtime/internal';
 import { describe, expect, test } from 'vitest';
 import { durationOf, quietStore } from './quiet-store.js';
 

@@ -1,4 +1,4 @@
-import { backoffMs, type Rng, randomRatio } from '@konsul/runtime/core';
+import { backoffMs, type Rng, randomRatio } from '@konsul/runtime/core/internal';
 import { type BreakerSettings, PlaceBreaker } from './place-breaker.js';
 import { weightedPick } from './weighted-pick.js';
 

@@ -1,4 +1,4 @@
-import { backoffMs } from '@konsul/runtime/core';
+import { backoffMs } from '@konsul/runtime/core/internal';
 
 /** The circuit breaker's settings: when calls to a datacenter stop, and how they resume. */
 export interface BreakerSettings {

@@ -1,5 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { lookUpHost } from '@konsul/runtime';
+import { lookUpHost } from '@konsul/runtime/internal';
 import type { Dispatcher } from 'undici';
 import { parseServiceHost, type ServiceHost } from '../core/service-host.js';
 import { DiscoveryError } from '../errors.js';

@@ -1,7 +1,7 @@
 import { Agent as HttpAgent } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent, type RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
-import { lookUpHost } from '@konsul/runtime';
+import { lookUpHost } from '@konsul/runtime/internal';
 import { parseServiceHost } from '../core/service-host.js';
 import { DiscoveryError } from '../errors.js';
 import { CalledServices, type ServiceCallOptions } from '../node/called-services.js';

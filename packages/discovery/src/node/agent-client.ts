@@ -9,8 +9,8 @@ import {
   readConnectionOptions,
   type TokenState,
   type Transport,
-} from '@konsul/client';
-import { type OptionRules, option } from '@konsul/runtime';
+} from '@konsul/client/internal';
+import { type OptionRules, option } from '@konsul/runtime/internal';
 import { DiscoveryError } from '../errors.js';
 
 /**

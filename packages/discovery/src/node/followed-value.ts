@@ -7,7 +7,7 @@ import {
   isApiError,
   isRefusal as isRefusedCall,
   type Position,
-} from '@konsul/client';
+} from '@konsul/client/internal';
 import { type Clock, type Logger, silentLogger } from '@konsul/runtime';
 import type { Rng } from '@konsul/runtime/core';
 import { DiscoveryError } from '../errors.js';

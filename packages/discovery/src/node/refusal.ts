@@ -1,4 +1,4 @@
-import { errorCodeOf } from '@konsul/client';
+import { errorCodeOf } from '@konsul/client/internal';
 
 /**
  * Whether an answer of the agent means that the token is unknown or lacks a right. Every other

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { type Advert, targetOf } from './advert.js';
 import { AdvertLimit } from './advert-limit.js';
 import { AdvertLog } from './advert-log.js';

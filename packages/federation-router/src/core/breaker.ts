@@ -1,4 +1,4 @@
-import { backoffMs } from '@konsul/runtime/core';
+import { backoffMs } from '@konsul/runtime/core/internal';
 
 /** The timeout and the delays of a circuit breaker's pings, in milliseconds. */
 export interface BreakerTimings {

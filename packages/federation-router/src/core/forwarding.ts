@@ -1,4 +1,4 @@
-import { backoffMs, type Rng, randomBetween } from '@konsul/runtime/core';
+import { backoffMs, type Rng, randomBetween } from '@konsul/runtime/core/internal';
 
 /** The kinds of failure of a forwarded call that matter for the decision to retry. */
 export type ForwardFailure =

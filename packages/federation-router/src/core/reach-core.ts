@@ -1,4 +1,4 @@
-import { type ProtocolCore, unreachable } from '@konsul/runtime/core';
+import { type ProtocolCore, unreachable } from '@konsul/runtime/core/internal';
 import type { Advert, AdvertCursor, AdvertMessage } from './advert.js';
 import { AdvertSchedule } from './advert-schedule.js';
 import { Advertiser } from './advertiser.js';

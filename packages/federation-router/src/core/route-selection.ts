@@ -1,4 +1,4 @@
-import { type Rng, shuffle } from '@konsul/runtime/core';
+import { type Rng, shuffle } from '@konsul/runtime/core/internal';
 import type { RouterServer } from './router-server.js';
 
 /** Estimated round trip to a server through an area, in seconds; infinity when unknown. */

@@ -4,7 +4,7 @@ import {
   randomBetween,
   randomRatio,
   unreachable,
-} from '@konsul/runtime/core';
+} from '@konsul/runtime/core/internal';
 import { AreaTable, type ListedDatacenter } from './area-table.js';
 import type { Breaker } from './breaker.js';
 import { isFar, ListCheck } from './list-check.js';

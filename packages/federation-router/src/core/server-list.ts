@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { Breaker, type BreakerTimings } from './breaker.js';
 import type { ListCheck } from './list-check.js';
 import type { RouterServer } from './router-server.js';

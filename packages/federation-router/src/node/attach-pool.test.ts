@@ -1,4 +1,10 @@
-import { createEventHub, type EventHub, type Rng, seededRng, silentLogger } from '@konsul/runtime';
+import {
+  createEventHub,
+  type EventHub,
+  type Rng,
+  seededRng,
+  silentLogger,
+} from '@konsul/runtime/internal';
 import type { Coordinate, MemberEvent, SerfEvents, SerfMember } from '@konsul/serf';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';

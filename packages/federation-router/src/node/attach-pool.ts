@@ -1,7 +1,7 @@
 import type { Clock } from '@konsul/runtime';
-import { type Rng, shuffle } from '@konsul/runtime/core';
+import { type Rng, shuffle } from '@konsul/runtime/core/internal';
 import type { MemberEvent, Serf, SerfMember } from '@konsul/serf';
-import { distanceSeconds } from '@konsul/serf';
+import { distanceSeconds } from '@konsul/serf/internal';
 import type { RouterServer } from '../core/router-server.js';
 import type { FederationRouter } from './federation-router.js';
 import { followMovedServers } from './moved-servers.js';

@@ -1,4 +1,4 @@
-import { InvariantError } from '@konsul/runtime/core';
+import { InvariantError } from '@konsul/runtime/core/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { createFederationRouter, createReach } from '../index.js';

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@konsul/runtime';
-import { InvariantError } from '@konsul/runtime/core';
+import { InvariantError } from '@konsul/runtime/core/internal';
 
 /**
  * The `onFault` of a driver. A broken invariant is also thrown where nobody catches it, since a

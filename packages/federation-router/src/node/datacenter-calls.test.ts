@@ -1,5 +1,5 @@
 import { type CallOptions, defineMethod, RpcError } from '@konsul/rpc';
-import { Cancellation, silentLogger } from '@konsul/runtime';
+import { Cancellation, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test, vi } from 'vitest';
 import { type CallPool, createFederationRouter } from '../index.js';

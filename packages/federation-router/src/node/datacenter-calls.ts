@@ -1,4 +1,10 @@
-import { type Body, callMetadata, callTimeoutMs, type TypedMethod, toRequest } from '@konsul/rpc';
+import {
+  type Body,
+  callMetadata,
+  callTimeoutMs,
+  type TypedMethod,
+  toRequest,
+} from '@konsul/rpc/internal';
 import {
   Cancellation,
   type Logger,
@@ -8,7 +14,7 @@ import {
   type OptionRule,
   option,
   warnOnce,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { refuseOption } from '../errors.js';
 import {
   type CallParts,

@@ -14,7 +14,7 @@ import {
   type Rng,
   systemClock,
   unreachable,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { type RouterConfig, resolveRouterConfig } from '../config.js';
 import { type RouteResult, RouterCore } from '../core/router-core.js';
 import type { RouterEffect, RouterInput } from '../core/router-messages.js';

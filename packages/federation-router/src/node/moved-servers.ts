@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, formatEndpoint, systemClock } from '@konsul/runtime';
+import { type Cancel, type Clock, formatEndpoint, systemClock } from '@konsul/runtime/internal';
 import type { Serf, SerfMember } from '@konsul/serf';
 import type { RouterServer } from '../core/router-server.js';
 import type { FederationRouter } from './federation-router.js';

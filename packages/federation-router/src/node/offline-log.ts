@@ -1,4 +1,10 @@
-import { type Cancel, type Clock, FaultLog, formatEndpoint, type Logger } from '@konsul/runtime';
+import {
+  type Cancel,
+  type Clock,
+  FaultLog,
+  formatEndpoint,
+  type Logger,
+} from '@konsul/runtime/internal';
 import type { FederationRouter } from './federation-router.js';
 
 /** The router reports an outage once, but a warning that `FaultLog` holds back needs another call. */

@@ -7,8 +7,8 @@ import {
   type Peer,
   type RpcErrorCode,
   type TransferOptions,
-} from '@konsul/rpc';
-import { type CancelSignal, type Clock, labelBody, wantsLabels } from '@konsul/runtime';
+} from '@konsul/rpc/internal';
+import { type CancelSignal, type Clock, labelBody, wantsLabels } from '@konsul/runtime/internal';
 import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
 import type { RouteFinder, ServingPing } from './route.js';
@@ -37,7 +37,7 @@ export interface DatacenterCallOptions extends TransferOptions {
   readonly metadata?: CallMetadata | undefined;
   /** Cancels the call. */
   readonly signal?: AbortSignal;
-  /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
+  /** Cancels a call that has no `signal`. It can be cheaper to make than an `AbortSignal`. */
   readonly cancellation?: CancelSignal | undefined;
 }
 

@@ -1,12 +1,7 @@
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test, vi } from 'vitest';
-import {
-  createReach,
-  decodeAdverts,
-  encodeAdverts,
-  type Reach,
-  type ReachOptions,
-} from '../index.js';
+import { createReach, type Reach, type ReachOptions } from '../index.js';
+import { decodeAdverts, encodeAdverts } from '../wire/adverts.js';
 
 /** A hub with the spokes s0, s1 and so on. The test may replace their ways to answer. */
 function createHub(spokeCount: number) {

@@ -23,7 +23,7 @@ import {
   systemClock,
   unreachable,
   wantsLabels,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { DATACENTER_NAME } from '../core/advert.js';
 import type { LinkReading } from '../core/link-activity.js';
 import type { HeartbeatFailure, Neighbour } from '../core/neighbour.js';

@@ -11,7 +11,7 @@ export type Ping = (server: RouterServer, areaId: string) => Promise<boolean>;
 /** Like {@link Ping}, for servers that tell whether they can serve. */
 export type ServingPing = (server: RouterServer, areaId: string) => Promise<PingResult>;
 
-/** Like {@link ServingPing}, for servers that may also tell their distance from their leader. */
+/** Pings a server, which may also tell whether it can serve, and its distance from its leader. */
 export type ReportingPing = (
   server: RouterServer,
   areaId: string,

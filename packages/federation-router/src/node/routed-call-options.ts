@@ -59,7 +59,7 @@ export interface RoutedCallOptions<Answer> {
   readonly onFailover?: (() => void) | undefined;
   /** Abort it to give up the call. */
   readonly signal?: AbortSignal | undefined;
-  /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
+  /** Cancels a call that has no `signal`. It can be cheaper to make than an `AbortSignal`. */
   readonly cancellation?: CancelSignal | undefined;
   readonly clock: Clock;
 }

@@ -1,15 +1,9 @@
-import { Cancellation, seededRng } from '@konsul/runtime';
+import { Cancellation, seededRng } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
-import {
-  type Attempt,
-  type AttemptOutcome,
-  callDatacenter,
-  createFederationRouter,
-  type FederationRouter,
-  isRouterError,
-  type RoutedCallOptions,
-} from '../index.js';
+import { createFederationRouter, type FederationRouter, isRouterError } from '../index.js';
+import { callDatacenter } from './routed-call.js';
+import type { Attempt, AttemptOutcome, RoutedCallOptions } from './routed-call-options.js';
 
 /** The behaviour of a server towards calls and pings. */
 type Manner = 'answers' | 'refuses' | 'fails' | 'is silent' | 'thinks';

@@ -1,4 +1,4 @@
-import { type Cancel, Cancellation, type CancelSignal } from '@konsul/runtime';
+import { type Cancel, Cancellation, type CancelSignal } from '@konsul/runtime/internal';
 import { FAR_MS } from '../core/leader-delay.js';
 import type { RouterServer } from '../core/router-server.js';
 import type { PingResult, Route, RouteFinder } from './route.js';

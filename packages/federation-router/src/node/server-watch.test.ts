@@ -1,13 +1,10 @@
 import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
-import {
-  callDatacenter,
-  createFederationRouter,
-  isNotServingError,
-  notServingError,
-  type RoutedCallOptions,
-} from '../index.js';
+import { createFederationRouter } from '../index.js';
+import { callDatacenter } from './routed-call.js';
+import type { RoutedCallOptions } from './routed-call-options.js';
+import { isNotServingError, notServingError } from './serving-methods.js';
 
 const STEP_MS = 50;
 const never = new Promise<never>(() => undefined);

@@ -1,11 +1,11 @@
 import { defineMethod } from '@konsul/rpc';
 import { World } from '@konsul/simulation';
 import { expect, test } from 'vitest';
+import { servingStateOf } from '../core/serving.js';
 import {
   type FederatedServer,
   type ServingState,
   servingMethods,
-  servingStateOf,
   startFederatedServer,
 } from '../index.js';
 

@@ -1,5 +1,5 @@
 import { type CallOptions, RpcError } from '@konsul/rpc';
-import { sleep } from '@konsul/runtime';
+import { sleep } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { outcomeOf, pass } from '../../../../test/support/steps.js';

@@ -1,4 +1,4 @@
-import { randomBelow, seededRng, shuffle } from '@konsul/runtime';
+import { randomBelow, seededRng, shuffle } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { SITES, ThinHub } from './thin-hub.js';
 

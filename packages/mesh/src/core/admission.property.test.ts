@@ -1,16 +1,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { callerGroupsOf } from './caller-groups.js';
+import { mayRequest, type RequestHead } from './http-permissions.js';
+import { identityUri } from './index.js';
+import type { AccessPlan } from './mesh-plan.js';
+import { decideAccess } from './plan-access.js';
 import {
-  type AccessPlan,
-  callerGroupsOf,
-  decideAccess,
-  identityUri,
-  mayRequest,
   type RequestCondition,
   type RequestConditions,
-  type RequestHead,
   requestConditionsOf,
-} from './index.js';
+} from './request-condition.js';
 import { matchesPattern } from './rule-pattern.js';
 
 const few = <Item>(item: fc.Arbitrary<Item>, maxLength = 3) => fc.array(item, { maxLength });

@@ -1,4 +1,4 @@
-import { parseGoDurationMs } from '@konsul/runtime/core';
+import { parseGoDurationMs } from '@konsul/runtime/core/internal';
 import type { DefaultsEntry } from './gateway-mode.js';
 import type { Protocol } from './mesh-plan.js';
 import type { PlanSource, Reading } from './plan-source.js';

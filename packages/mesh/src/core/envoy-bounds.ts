@@ -2,7 +2,7 @@
 // bad value, and the owner of one service writes values for the Envoys of all its callers.
 // Source: the validation rules in Envoy's API v3.
 
-import { utf8Length } from '@konsul/runtime/core';
+import { utf8Length } from '@konsul/runtime/core/internal';
 import { itemsOf } from './config-lookup.js';
 import type { BalancingPlan, RequestMatch, RoutePlan } from './mesh-plan.js';
 import { re2SizeOf } from './re2-size.js';

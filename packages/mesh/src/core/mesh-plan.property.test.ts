@@ -1,17 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { instancesAt, TableSource } from '../../test/table-source.js';
-import {
-  decideAccess,
-  identityUri,
-  mayRequest,
-  planAccess,
-  planUpstream,
-  type ResolverEntry,
-  resolveTargets,
-  type SplitterEntry,
-  splitsOf,
-} from './index.js';
+import { mayRequest } from './http-permissions.js';
+import { identityUri } from './index.js';
+import { decideAccess, planAccess } from './plan-access.js';
+import { planUpstream } from './plan-upstream.js';
+import { type SplitterEntry, splitsOf } from './splits.js';
+import { type ResolverEntry, resolveTargets } from './targets.js';
 
 const RUNS = { seed: 45, numRuns: 300 };
 const [SERVICES, DATACENTERS] = [

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { PENDING, TableSource } from '../../test/table-source.js';
-import { decideAccess, planAccess, planSidecar, type SidecarPlan } from './index.js';
+import type { SidecarPlan } from './mesh-plan.js';
+import { decideAccess, planAccess } from './plan-access.js';
+import { planSidecar } from './plan-sidecar.js';
 
 const ACCESS = { Intentions: [], DefaultAllow: true, Regions: [] };
 const Upstreams = [{ DestinationName: 'db', LocalBindPort: 9191, Config: { protocol: 'grpc' } }];

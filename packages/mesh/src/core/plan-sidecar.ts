@@ -1,4 +1,4 @@
-import { utf8Length } from '@konsul/runtime/core';
+import { utf8Length } from '@konsul/runtime/core/internal';
 import { firstPositive, firstProtocol, itemsOf, readDefaults } from './config-lookup.js';
 import { exposedPathsOf } from './exposed-paths.js';
 import type {

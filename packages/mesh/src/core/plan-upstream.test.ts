@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { instancesAt, PENDING, TableSource } from '../../test/table-source.js';
-import { type Calling, planUpstream, type Wanted } from './index.js';
+import type { Wanted } from './index.js';
+import type { Calling } from './mesh-plan.js';
+import { planUpstream } from './plan-upstream.js';
 
 type Answers = Readonly<Record<string, unknown>>;
 type Options = Partial<Wanted> & { proxy?: Calling['proxy']; protocol?: string };

@@ -1,7 +1,7 @@
 // Tells whether RE2 compiles a pattern. `compilePattern` cannot: it lacks parts of RE2's syntax, has
 // lower limits, and takes some patterns that RE2 refuses. Source: RE2's page "Syntax".
 
-import { decodeUtf8, encodeUtf8 } from '@konsul/runtime/core';
+import { decodeUtf8, encodeUtf8 } from '@konsul/runtime/core/internal';
 import { POSIX_CLASSES, UNICODE_CLASSES, unicodeClassSizeOf } from './re2-classes.js';
 
 /** RE2 gives up at about 700,000 instructions. */

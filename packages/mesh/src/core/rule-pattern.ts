@@ -1,4 +1,4 @@
-import { compileWholePattern, type LinearPattern } from '@konsul/runtime/core';
+import { compileWholePattern, type LinearPattern } from '@konsul/runtime/core/internal';
 import { PATTERN_SPELLINGS, type Respell } from './path-readings.js';
 
 /** Compiled patterns by their source. The cache is emptied when it is full. */

@@ -4,8 +4,8 @@ import {
   type CallOptions,
   type ResponseOf,
   type RouteName,
-} from '@konsul/client';
-import { type FollowedPath, FollowedValue, type FollowWorld } from '@konsul/discovery';
+} from '@konsul/client/internal';
+import { type FollowedPath, FollowedValue, type FollowWorld } from '@konsul/discovery/internal';
 import { MeshError } from '../errors.js';
 import type { MeshWorld } from './mesh-world.js';
 

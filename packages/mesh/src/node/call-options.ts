@@ -1,6 +1,6 @@
 import type { TLSSocket } from 'node:tls';
-import { type AgentOptions, readAgentOptions } from '@konsul/discovery';
-import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { type AgentOptions, readAgentOptions } from '@konsul/discovery/internal';
+import { type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import { MeshError } from '../errors.js';
 import type { MeshOptions } from './mesh-world.js';
 import type { Caller } from './service-listener.js';

@@ -1,4 +1,5 @@
-import type { Calling, PlanAnswers, PlanSource } from '../core/index.js';
+import type { Calling } from '../core/mesh-plan.js';
+import type { PlanAnswers, PlanSource } from '../core/plan-source.js';
 import type { MeshWorld } from './mesh-world.js';
 import { ServiceIdentity } from './service-identity.js';
 

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
-import { type Clock, lookUpHost } from '@konsul/runtime';
-import type { Place } from '../core/index.js';
+import { type Clock, lookUpHost } from '@konsul/runtime/internal';
+import type { Place } from '../core/proxy-plan.js';
 
 const DIAL_MS_MAX = 3000;
 /** Time for a whole TLS handshake. */

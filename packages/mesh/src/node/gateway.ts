@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Place } from '../core/index.js';
+import type { Place } from '../core/proxy-plan.js';
 import type { Refusal } from '../wire/tls-alert.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';

@@ -1,4 +1,5 @@
-import type { LocalPlace, RequestHead } from '../core/index.js';
+import type { RequestHead } from '../core/http-permissions.js';
+import type { LocalPlace } from '../core/index.js';
 
 /** The largest header block of a request or a response, as in Envoy. */
 export const HEADER_BYTES_MAX: number = 60 * 1024;

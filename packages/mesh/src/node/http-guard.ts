@@ -1,10 +1,6 @@
 import type { TLSSocket } from 'node:tls';
-import {
-  type AccessDecision,
-  type LocalPlace,
-  mayRequest,
-  type RequestHead,
-} from '../core/index.js';
+import { type AccessDecision, mayRequest, type RequestHead } from '../core/http-permissions.js';
+import type { LocalPlace } from '../core/index.js';
 import type { GuardedCaller } from './guarded-caller.js';
 import { Http1Relay } from './http1-relay.js';
 import { relayHttp2 } from './http2-relay.js';

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { RequestHead } from '../core/index.js';
+import type { RequestHead } from '../core/http-permissions.js';
 
 /**
  * Hop-by-hop headers, which are not forwarded. Dropping `Upgrade` prevents a request from turning

@@ -9,8 +9,8 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import { connect as connectTcp, type Socket } from 'node:net';
-import { lookUpHost } from '@konsul/runtime';
-import type { RequestHead } from '../core/index.js';
+import { lookUpHost } from '@konsul/runtime/internal';
+import type { RequestHead } from '../core/http-permissions.js';
 import { TCP_OPTIONS } from './dial.js';
 import {
   CLIENT_CERT_HEADER,

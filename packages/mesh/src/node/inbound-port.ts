@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { lookUpHost } from '@konsul/runtime';
+import { lookUpHost } from '@konsul/runtime/internal';
 import type { Inbound } from '../core/index.js';
 import { TCP_OPTIONS } from './dial.js';
 import { HttpGuard } from './http-guard.js';

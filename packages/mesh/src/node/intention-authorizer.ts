@@ -1,4 +1,6 @@
-import { type AccessDecision, type AccessPlan, decideAccess, planAccess } from '../core/index.js';
+import type { AccessDecision } from '../core/http-permissions.js';
+import type { AccessPlan } from '../core/mesh-plan.js';
+import { decideAccess, planAccess } from '../core/plan-access.js';
 import { callAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
 import type { FollowedPlan } from './plan-follower.js';

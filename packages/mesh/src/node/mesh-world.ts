@@ -1,4 +1,4 @@
-import { type AgentOptions, createAgentApi, type FollowWorld } from '@konsul/discovery';
+import { type AgentOptions, createAgentApi, type FollowWorld } from '@konsul/discovery/internal';
 import {
   type Clock,
   createSystemRng,

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Transport } from '@konsul/client';
-import { agentApiOver, type FollowWorld } from '@konsul/discovery';
-import type { Planner, PlanSource, Reading } from '../core/index.js';
+import { agentApiOver, type FollowWorld } from '@konsul/discovery/internal';
+import type { Planner, PlanSource, Reading } from '../core/plan-source.js';
 import { MeshError } from '../errors.js';
 import { type PlanRead, PlanWatch } from './plan-watch.js';
 

@@ -1,6 +1,11 @@
-import { errorCodeOf } from '@konsul/client';
-import type { AgentApi, FollowedPath, FollowedValue, FollowWorld } from '@konsul/discovery';
-import type { PlanAnswers, Reading } from '../core/index.js';
+import { errorCodeOf } from '@konsul/client/internal';
+import type {
+  AgentApi,
+  FollowedPath,
+  FollowedValue,
+  FollowWorld,
+} from '@konsul/discovery/internal';
+import type { PlanAnswers, Reading } from '../core/plan-source.js';
 import { followAgent } from './agent-call.js';
 
 /** One read of a plan. */

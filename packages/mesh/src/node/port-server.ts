@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { chmod, lstat, rm } from 'node:fs/promises';
 import { connect, createServer, type Server, type ServerOpts, type Socket } from 'node:net';
-import { hasDescriptorFor, type Logger } from '@konsul/runtime';
+import { hasDescriptorFor, type Logger } from '@konsul/runtime/internal';
 import type { LocalPlace } from '../core/index.js';
 import { TCP_OPTIONS } from './dial.js';
 

@@ -1,6 +1,8 @@
 import type { Socket } from 'node:net';
 import { connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
-import { parseIdentity, type Target, type TargetPlan } from '../core/index.js';
+import { parseIdentity } from '../core/index.js';
+import type { TargetPlan } from '../core/mesh-plan.js';
+import type { Target } from '../core/targets.js';
 import type { CallingService } from './calling-service.js';
 import { HANDSHAKE_MS_MAX } from './dial.js';
 import { peerUri } from './service-identity.js';

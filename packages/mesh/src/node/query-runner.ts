@@ -1,4 +1,6 @@
-import type { QueryResult, Reading, SharePlan, Wanted } from '../core/index.js';
+import type { Wanted } from '../core/index.js';
+import type { SharePlan } from '../core/mesh-plan.js';
+import type { QueryResult, Reading } from '../core/plan-source.js';
 import { queryShare } from '../core/plan-upstream.js';
 import { callAgent } from './agent-call.js';
 import type { CallingService } from './calling-service.js';

@@ -1,5 +1,5 @@
 import type { ConfigEntry } from '@konsul/client';
-import type { FollowedValue } from '@konsul/discovery';
+import type { FollowedValue } from '@konsul/discovery/internal';
 import { entryNamed, subsetSelection } from '../core/config-lookup.js';
 import type { Selection } from '../core/targets.js';
 import { followAgent } from './agent-call.js';

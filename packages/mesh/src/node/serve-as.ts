@@ -1,4 +1,4 @@
-import { listenerFields } from '../core/index.js';
+import { listenerFields } from '../core/proxy-plan.js';
 import { checkServe, type ServeOptions } from './call-options.js';
 import { KeptRegistration } from './kept-registration.js';
 import { type MeshOptions, meshWorld } from './mesh-world.js';

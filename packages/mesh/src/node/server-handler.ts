@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
-import { shuffle } from '@konsul/runtime/core';
-import { nodeLabelOf, type Place, parseWantedServer } from '../core/index.js';
+import { shuffle } from '@konsul/runtime/core/internal';
+import type { Place } from '../core/proxy-plan.js';
+import { nodeLabelOf, parseWantedServer } from '../core/server-traffic.js';
 import {
   ACCESS_DENIED,
   INTERNAL_ERROR,

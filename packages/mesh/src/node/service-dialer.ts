@@ -1,6 +1,8 @@
 import type { TLSSocket } from 'node:tls';
-import { weightedPick } from '@konsul/discovery';
-import { planUpstream, type SharePlan, type Wanted } from '../core/index.js';
+import { weightedPick } from '@konsul/discovery/internal';
+import type { Wanted } from '../core/index.js';
+import type { SharePlan } from '../core/mesh-plan.js';
+import { planUpstream } from '../core/plan-upstream.js';
 import { MeshError } from '../errors.js';
 import type { CallingService } from './calling-service.js';
 import type { FollowedPlan } from './plan-follower.js';

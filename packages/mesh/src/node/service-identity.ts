@@ -1,5 +1,5 @@
 import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
-import type { PlanAnswers, PlanSource } from '../core/index.js';
+import type { PlanAnswers, PlanSource } from '../core/plan-source.js';
 import { MeshError } from '../errors.js';
 import type { MeshWorld } from './mesh-world.js';
 import { PlanFollower } from './plan-follower.js';

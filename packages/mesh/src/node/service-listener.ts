@@ -1,7 +1,9 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
-import { type AccessDecision, type Place, parseIdentity } from '../core/index.js';
+import type { AccessDecision } from '../core/http-permissions.js';
+import { parseIdentity } from '../core/index.js';
+import type { Place } from '../core/proxy-plan.js';
 import type { HttpGuard } from './http-guard.js';
 import { IntentionAuthorizer, TokenRefusedError } from './intention-authorizer.js';
 import { limitedLog } from './limited-log.js';

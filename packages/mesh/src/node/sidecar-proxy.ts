@@ -1,5 +1,5 @@
 import type { Cancel } from '@konsul/runtime';
-import type { Place, ProxyPlan } from '../core/index.js';
+import type { Place, ProxyPlan } from '../core/proxy-plan.js';
 import { CallingService } from './calling-service.js';
 import { sendHeartbeats } from './heartbeat.js';
 import { inboundPort } from './inbound-port.js';

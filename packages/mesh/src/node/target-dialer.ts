@@ -1,6 +1,7 @@
 import type { TLSSocket } from 'node:tls';
-import { Balancer, defaultBreakerSettings, type InstanceKeys } from '@konsul/discovery';
-import { placeText, type SharePlan, type TargetPlan, type WeightedPlace } from '../core/index.js';
+import { Balancer, defaultBreakerSettings, type InstanceKeys } from '@konsul/discovery/internal';
+import type { SharePlan, TargetPlan, WeightedPlace } from '../core/mesh-plan.js';
+import { placeText } from '../core/proxy-plan.js';
 import { MeshError } from '../errors.js';
 import type { CallingService } from './calling-service.js';
 import { dial } from './dial.js';

@@ -1,4 +1,4 @@
-import { decodeUtf8, encodeUtf8 } from '@konsul/runtime/core';
+import { decodeUtf8, encodeUtf8 } from '@konsul/runtime/core/internal';
 import type { Configuration, LearnerAddress, ServerAddress } from './membership.js';
 import { serversMax } from './membership-bounds.js';
 

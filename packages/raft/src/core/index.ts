@@ -1,15 +1,11 @@
 export { bootstrapState } from './bootstrap.js';
-export { decodeConfiguration, encodeConfiguration } from './configuration-codec.js';
 export type { IndexedConfiguration } from './configuration-stack.js';
 export type { RaftCoreConfig } from './core-config.js';
 export { defaultCoreConfig } from './core-config.js';
 export type * from './effect.js';
 export type { Entry, EntryKind, HardState, SnapshotMetadata } from './entry.js';
-export { entryBytes, entryOverheadBytes } from './entry.js';
 export type * from './input.js';
 export type { Configuration, LearnerAddress, ServerAddress } from './membership.js';
-export { allMembers, allVoters, emptyConfiguration, isJoint, isVoter } from './membership.js';
-export { foundingDefect } from './membership-bounds.js';
 export type { MembershipChange } from './membership-change.js';
 export type * from './message.js';
 export type { ProgressState } from './progress.js';

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import type { RaftEffect, RaftNotification } from './effect.js';
 import type { HardState, SnapshotMetadata } from './entry.js';
 import type { RaftLog } from './log.js';

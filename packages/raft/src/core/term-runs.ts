@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 
 /**
  * A run of entries of the same term. It begins at `firstIndex` and ends where the next run begins.

@@ -9,7 +9,7 @@ import {
   type OptionRules,
   option,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { allMembers } from '../core/membership.js';
 import {
   isRaftError,

@@ -8,7 +8,7 @@ import {
   type Rng,
   randomUuid,
   writeFileAtomically,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { isRaftError, RaftError, reasonOf, refuseOption } from '../errors.js';
 import { identityText } from '../storage/wal/segment-header.js';
 

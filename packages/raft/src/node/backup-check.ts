@@ -1,4 +1,4 @@
-import { type Clock, turnsOf } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime/internal';
 import { RaftError, reasonOf } from '../errors.js';
 import { type Call, openCall } from './call.js';
 import type { StateMachine } from './state-machine.js';

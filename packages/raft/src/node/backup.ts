@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { type Clock, option } from '@konsul/runtime';
+import { type Clock, option } from '@konsul/runtime/internal';
 import { releaseChunks, requireBytes, requireChunks } from '../bytes.js';
 import type { RaftConfig } from '../config.js';
 import type { SnapshotMetadata } from '../core/entry.js';

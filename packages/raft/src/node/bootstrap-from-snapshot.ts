@@ -1,4 +1,4 @@
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import { RaftError, refuseOption } from '../errors.js';
 import type { LogStore, SnapshotStore } from '../storage/raft-storage.js';
 import { type FoundingConfiguration, foundingConfiguration } from './membership-request.js';

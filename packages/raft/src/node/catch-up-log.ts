@@ -1,4 +1,4 @@
-import { type Clock, FaultLog, type Logger } from '@konsul/runtime';
+import { type Clock, FaultLog, type Logger } from '@konsul/runtime/internal';
 import type { RaftNotification } from '../core/effect.js';
 
 const LEFT_BEHIND =

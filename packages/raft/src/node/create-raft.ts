@@ -4,7 +4,7 @@ import {
   hostOutputs,
   systemClock,
   withoutUndefined,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { resolveConfig } from '../config.js';
 import { refuseOption } from '../errors.js';
 import { RAFT_OPTION_RULES, refuseForeignParts } from './option-rules.js';

@@ -1,4 +1,4 @@
-import { type Clock, FaultLog, type Logger } from '@konsul/runtime';
+import { type Clock, FaultLog, type Logger } from '@konsul/runtime/internal';
 
 /** A `FaultLog` that logs errors in place of warnings, for faults that endanger data. */
 export function createErrorLog(parts: {

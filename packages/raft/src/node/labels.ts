@@ -1,4 +1,10 @@
-import { type Clock, type Label, labelEvent, labelMessage, wantsLabels } from '@konsul/runtime';
+import {
+  type Clock,
+  type Label,
+  labelEvent,
+  labelMessage,
+  wantsLabels,
+} from '@konsul/runtime/internal';
 import type { RaftNotification } from '../core/effect.js';
 import type { AppendResponse, RaftMessage } from '../core/message.js';
 

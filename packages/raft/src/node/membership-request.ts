@@ -1,4 +1,4 @@
-import { checkOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import { allMembers, type Configuration } from '../core/membership.js';
 import { foundingDefect } from '../core/membership-bounds.js';
 import type { MembershipChange } from '../core/membership-change.js';

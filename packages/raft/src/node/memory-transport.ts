@@ -1,4 +1,4 @@
-import { type Clock, disposable, systemClock } from '@konsul/runtime';
+import { type Clock, disposable, systemClock } from '@konsul/runtime/internal';
 import type { RaftMessage, SnapshotOffer } from '../core/message.js';
 import type { SnapshotReader } from '../storage/raft-storage.js';
 import type { RaftTransport, RaftTransportHandlers } from './raft-transport.js';

@@ -1,4 +1,4 @@
-import type { EventHub } from '@konsul/runtime';
+import type { EventHub } from '@konsul/runtime/internal';
 import type { RaftNotification } from '../core/effect.js';
 import type { RaftEvents } from '../events.js';
 

@@ -1,4 +1,4 @@
-import { checkOptions, type EventSource, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type EventSource, type OptionRules, option } from '@konsul/runtime/internal';
 import { refuseOption } from '../errors.js';
 import { RAFT_EVENT_NAMES, type RaftEvents } from '../events.js';
 

@@ -1,4 +1,4 @@
-import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import { isServerText, textLengthMax } from '../core/membership-bounds.js';
 import { refuseOption } from '../errors.js';
 import type { LogStore, SnapshotStore } from '../storage/raft-storage.js';

@@ -10,7 +10,7 @@ import {
   type Rng,
   type StreamTransport,
   wantsLabels,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { RaftMessage } from '../core/message.js';
 import { ByteWriter } from '../wire/byte-writer.js';
 import { FrameDecoder, writeFrame } from '../wire/frame.js';

@@ -5,7 +5,7 @@ import {
   option,
   type Rng,
   randomBelow,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { decodeConfiguration, encodeConfiguration } from '../core/configuration-codec.js';
 import type { Entry, SnapshotMetadata } from '../core/entry.js';
 import { type Configuration, emptyConfiguration, isVoter } from '../core/membership.js';

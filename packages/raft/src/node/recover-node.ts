@@ -1,4 +1,4 @@
-import { type Logger, type OptionRule, option } from '@konsul/runtime';
+import { type Logger, type OptionRule, option } from '@konsul/runtime/internal';
 import { releaseChunks } from '../bytes.js';
 import type { SnapshotMetadata } from '../core/entry.js';
 import type { RecoveredState } from '../core/recovered-state.js';

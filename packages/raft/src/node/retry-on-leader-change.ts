@@ -6,7 +6,7 @@ import {
   realTimers,
   sleep,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { isRaftError, refuseOption } from '../errors.js';
 import { aborted } from './call.js';
 

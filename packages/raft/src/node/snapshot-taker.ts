@@ -1,4 +1,4 @@
-import { type Clock, type Metrics, type Rng, randomBelow } from '@konsul/runtime';
+import { type Clock, type Metrics, type Rng, randomBelow } from '@konsul/runtime/internal';
 import { requireBytes, requireChunks } from '../bytes.js';
 import type { IndexedConfiguration } from '../core/configuration-stack.js';
 import type { SnapshotMetadata } from '../core/entry.js';

@@ -7,7 +7,7 @@ import {
   parseEndpoint,
   type Rng,
   type StreamTransport,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { RaftMessage, SnapshotOffer } from '../core/message.js';
 import { RaftError } from '../errors.js';
 import type { SnapshotReader } from '../storage/raft-storage.js';

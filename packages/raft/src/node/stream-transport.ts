@@ -12,7 +12,7 @@ import {
   type StreamTransport,
   systemClock,
   withoutUndefined,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { refuseOption } from '../errors.js';
 import { identityText } from '../storage/wal/segment-header.js';
 import { serverText } from './option-rules.js';

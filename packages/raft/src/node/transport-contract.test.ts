@@ -1,4 +1,4 @@
-import { createTcpTransport, formatEndpoint } from '@konsul/runtime';
+import { createTcpTransport, formatEndpoint } from '@konsul/runtime/internal';
 import { describe, expect, it } from 'vitest';
 import { freeEndpoint } from '../../../../test/support/free-port.js';
 import { expectWarning } from '../../../../test/support/warnings.js';

@@ -1,4 +1,4 @@
-import { type Clock, type Endpoint, FaultLog, type Logger } from '@konsul/runtime';
+import { type Clock, type Endpoint, FaultLog, type Logger } from '@konsul/runtime/internal';
 import type { RaftMessage } from '../core/message.js';
 import { reasonOf } from '../errors.js';
 import type { Hello } from '../wire/hello-codec.js';

@@ -1,4 +1,4 @@
-import { checkOptions, type OptionRules, option, withoutUndefined } from '@konsul/runtime';
+import { checkOptions, type OptionRules, option, withoutUndefined } from '@konsul/runtime/internal';
 import type { SnapshotMetadata } from '../core/entry.js';
 import { RaftError, refuseOption } from '../errors.js';
 import { requireResults } from '../node/apply-loop.js';

@@ -6,7 +6,7 @@ import {
   nodeDisk,
   type OptionRules,
   option,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { SnapshotMetadata } from '../core/entry.js';
 import { RaftError, refuseOption } from '../errors.js';
 import { newestFirst } from './newest-first.js';

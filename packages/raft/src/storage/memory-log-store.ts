@@ -1,5 +1,5 @@
-import { disposable } from '@konsul/runtime';
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
+import { disposable } from '@konsul/runtime/internal';
 import type { Entry, HardState } from '../core/entry.js';
 import type { TermRun } from '../core/term-runs.js';
 import { RaftError } from '../errors.js';

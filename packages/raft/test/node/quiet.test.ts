@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { resolveConfig } from '../../src/index.js';
+import { resolveConfig } from '../../src/config.js';
 import { command } from './key-value-machine.js';
 import { VirtualCluster } from './virtual-cluster.js';
 

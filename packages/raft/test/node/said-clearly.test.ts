@@ -7,7 +7,7 @@ import {
   formatEndpoint,
   type Logger,
   silentLogger,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freeEndpoint } from '../../../../test/support/free-port.js';
 import { expectWarning } from '../../../../test/support/warnings.js';

@@ -1,4 +1,4 @@
-import { pick, randomBelow, seededRng, silentLogger } from '@konsul/runtime';
+import { pick, randomBelow, seededRng, silentLogger } from '@konsul/runtime/internal';
 import { VirtualDisk } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
 import {

@@ -1,4 +1,4 @@
-import { pick, randomBelow, seededRng } from '@konsul/runtime';
+import { pick, randomBelow, seededRng } from '@konsul/runtime/internal';
 import { expect, it } from 'vitest';
 import {
   createSessionClient,

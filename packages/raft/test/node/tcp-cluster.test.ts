@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createTcpTransport, type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { createTcpTransport, type Endpoint, formatEndpoint } from '@konsul/runtime/internal';
 import { eventually } from '@konsul/runtime/testing';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { freeEndpoint } from '../../../../test/support/free-port.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { resolveConfig } from '../../src/index.js';
+import { resolveConfig } from '../../src/config.js';
 import { type Conditions, calm } from './conditions.js';
 import { numberFrom } from './environment.js';
 import { SimulatedGroup } from './simulated-group.js';

@@ -1,4 +1,4 @@
-import { type Rng, randomBelow, randomBetween, randomRatio } from '@konsul/runtime/core';
+import { type Rng, randomBelow, randomBetween, randomRatio } from '@konsul/runtime/core/internal';
 import { type Conditions, calm } from './conditions.js';
 
 /**

@@ -5,7 +5,7 @@ import {
   randomBetween,
   randomRatio,
   shuffle,
-} from '@konsul/runtime/core';
+} from '@konsul/runtime/core/internal';
 import type { MembershipChange } from '../../src/core/index.js';
 import type { FaultMix } from './fault-mix.js';
 import { memberIds, type SimulatedGroup } from './simulated-group.js';

@@ -1,12 +1,11 @@
-import {
-  allMembers,
-  type Configuration,
-  type Entry,
-  isJoint,
-  type PersistEffect,
-  type RaftMessage,
-  type RaftStatus,
+import type {
+  Configuration,
+  Entry,
+  PersistEffect,
+  RaftMessage,
+  RaftStatus,
 } from '../../src/core/index.js';
+import { allMembers, isJoint } from '../../src/core/membership.js';
 import type { SimulatedServerView as SimulatedServer } from './simulated-server.js';
 
 /**

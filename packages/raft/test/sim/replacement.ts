@@ -1,4 +1,4 @@
-import { type Rng, randomBelow, randomBetween } from '@konsul/runtime/core';
+import { type Rng, randomBelow, randomBetween } from '@konsul/runtime/core/internal';
 import type { Configuration, MembershipChange } from '../../src/core/index.js';
 import type { Act } from './act.js';
 import type { SimulatedGroup } from './simulated-group.js';

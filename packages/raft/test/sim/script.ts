@@ -1,4 +1,4 @@
-import { parseDurationMs, parseScenario, type ScenarioCommand } from '@konsul/simulation';
+import { parseDurationMs, parseScenario, type ScenarioCommand } from '@konsul/simulation/internal';
 import { actOfWords, type PlannedAct, textOfAct } from './act.js';
 import { type Conditions, calm } from './conditions.js';
 

@@ -1,4 +1,4 @@
-import { type Rng, randomBelow } from '@konsul/runtime/core';
+import { type Rng, randomBelow } from '@konsul/runtime/core/internal';
 import {
   bootstrapState,
   type Configuration,

@@ -1,4 +1,10 @@
-import { type Rng, randomBelow, randomBetween, randomRatio, seededRng } from '@konsul/runtime/core';
+import {
+  type Rng,
+  randomBelow,
+  randomBetween,
+  randomRatio,
+  seededRng,
+} from '@konsul/runtime/core/internal';
 import {
   bootstrapState,
   type Configuration,

@@ -1,6 +1,6 @@
 /**
  * A statement about which datacenter is the primary of a federation. When claims conflict, every
- * datacenter that learns of them accepts the highest one, by `compareClaims`.
+ * datacenter that learns of them accepts the highest one.
  */
 export interface Claim {
   /**

@@ -1,4 +1,4 @@
-import { backoffMs, type Rng } from '@konsul/runtime/core';
+import { backoffMs, type Rng } from '@konsul/runtime/core/internal';
 import type { CommittedData } from './answer-pull.js';
 import type { Claim } from './claim.js';
 import type { ReplicatorConfig } from './config.js';
@@ -30,7 +30,7 @@ export interface ReplicatorStore extends ItemReader {
   readonly namedMax?: number | undefined;
   /**
    * The largest difference to another datacenter that is applied in one command, whatever `namedMax`
-   * says, so that readers see each write whole. See `defaultWholeMax`. Default: each answer is
+   * says, so that readers see each write whole. 5,000 items and 5 MiB suit most. Default: each answer is
    * applied by itself.
    */
   readonly wholeMax?: DifferenceSize | undefined;

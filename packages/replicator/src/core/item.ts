@@ -2,7 +2,7 @@ import type { Digest } from './digest.js';
 import type { Version } from './version.js';
 import { isSameVersion } from './version.js';
 
-/** The kind of an item. The host gives each of its tables a number; see {@link itemKinds}. */
+/** The kind of an item. The host gives each of its tables a number. */
 export type ItemKind = number;
 
 type KnownKind =

@@ -12,7 +12,7 @@ export interface FederationRecord extends Claim {
    * The secrets of the federation, newest first. Only the servers of members know them, so knowing
    * the newest one proves membership. Each removal of a datacenter adds a new secret. The older
    * ones let a member that was cut off during a removal recognise the record. Empty in messages
-   * that must not reveal the secrets. Invariant: at most {@link SECRETS_MAX}.
+   * that must not reveal the secrets. Invariant: at most 8.
    */
   readonly secrets: readonly string[];
   /** The names of the member datacenters, sorted. */
@@ -21,7 +21,7 @@ export interface FederationRecord extends Claim {
   readonly gone: readonly string[];
   /** Absent if elections were never turned on. Releases without elections drop the field. */
   readonly group?: ElectionGroup | undefined;
-  /** Absent until a command has brought one. See {@link homeOf}. */
+  /** Absent until a command has brought one. */
   readonly home?: Home | undefined;
 }
 

@@ -1,4 +1,4 @@
-import { InvariantError, type ProtocolCore, unreachable } from '@konsul/runtime/core';
+import { InvariantError, type ProtocolCore, unreachable } from '@konsul/runtime/core/internal';
 import { Batching } from './batching.js';
 import { BRAKE_LEASE_MS, Brake } from './brake.js';
 import { CoreParts, type ReplicatorCoreOptions } from './core-parts.js';

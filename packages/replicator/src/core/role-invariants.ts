@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { compareClaims, isSameClaim } from './claim.js';
 import type { VoterState } from './election/voter-state.js';
 import { covers, type RunHistory, syncedVersionOf } from './history.js';

@@ -1,4 +1,9 @@
-import { type Cancel, type Clock, createOccasionalLog, type Logger } from '@konsul/runtime';
+import {
+  type Cancel,
+  type Clock,
+  createOccasionalLog,
+  type Logger,
+} from '@konsul/runtime/internal';
 import type { Peers, ReplicationSource } from '../store.js';
 
 const RETRY_INTERVAL_MS = 1_000;

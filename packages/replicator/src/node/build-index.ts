@@ -1,4 +1,4 @@
-import { type Clock, turnsOf } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime/internal';
 import type { ItemIndex } from '../core/index.js';
 import type { ReplicationSource } from '../store.js';
 import { IndexUpdater } from './index-updater.js';

@@ -1,6 +1,7 @@
 import { types } from 'node:util';
-import { option } from '@konsul/runtime';
-import { type GlobalWrite, itemKinds, type WriteOperation } from '../core/index.js';
+import { option } from '@konsul/runtime/internal';
+import type { GlobalWrite, WriteOperation } from '../core/index.js';
+import { itemKinds } from '../core/item.js';
 import { refuseOption } from '../errors.js';
 
 const TYPES: readonly WriteOperation['type'][] = ['set', 'delete', 'delete-prefix', 'check'];

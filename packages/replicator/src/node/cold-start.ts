@@ -1,5 +1,6 @@
 import type { Cancel, Clock, Logger } from '@konsul/runtime';
-import { type CommitResult, isPrimary, type RoleAction } from '../core/index.js';
+import type { CommitResult, RoleAction } from '../core/index.js';
+import { isPrimary } from '../core/role-state.js';
 import type { ReplicationTarget } from '../store.js';
 
 const RETRY_INTERVAL_MS = 1_000;

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { defineMethod, methodError } from '@konsul/rpc';
-import { checkOptions, hostOutputs, option, sleep, systemClock } from '@konsul/runtime';
+import { checkOptions, hostOutputs, option, sleep, systemClock } from '@konsul/runtime/internal';
 import { resolveReplicatorConfig } from '../config.js';
-import { holdsVersion, seenBy, type Version } from '../core/index.js';
+import type { Version } from '../core/index.js';
+import { holdsVersion, seenBy } from '../core/role-state.js';
 import { refuseOption } from '../errors.js';
 import type {
   GroupReplicator,

@@ -1,5 +1,6 @@
-import { type Clock, TurnBudget, turnsOf } from '@konsul/runtime';
-import { headIn, headsIn, ItemIndex } from '../core/index.js';
+import { type Clock, TurnBudget, turnsOf } from '@konsul/runtime/internal';
+import { ItemIndex } from '../core/index.js';
+import { headIn, headsIn } from '../core/item-head.js';
 import type { ReplicationSource } from '../store.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { OccasionalLog } from '@konsul/runtime';
+import type { OccasionalLog } from '@konsul/runtime/internal';
 
 /** Decides whether a datacenter may join. It never throws or rejects. */
 export type JoinGuard = (datacenter: string) => boolean | Promise<boolean>;

@@ -1,5 +1,6 @@
-import { type Clock, type Label, labelEvent } from '@konsul/runtime';
-import type { FederationRecord, Message } from '../core/index.js';
+import { type Clock, type Label, labelEvent } from '@konsul/runtime/internal';
+import type { FederationRecord } from '../core/index.js';
+import type { Message } from '../core/messages.js';
 
 /** The name of a message on the simulator's page. Keys and values are left out. */
 export function messageLabel(message: Message): Label {

@@ -11,11 +11,10 @@ import {
   type Rng,
   unreachable,
   wantsLabels,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import {
   type Item,
   type ItemIndex,
-  type Message,
   type ReplicatorConfig,
   ReplicatorCore,
   type ReplicatorEffect,
@@ -25,8 +24,9 @@ import {
   type RoleCommand,
   type RoleRefusal,
   type Version,
-  withoutGroup,
 } from '../core/index.js';
+import type { Message } from '../core/messages.js';
+import { withoutGroup } from '../core/secrecy.js';
 import type { ReplicatorEvents } from '../events.js';
 import type { ElectionHost, ElectionPart, Peers, ReplicationTarget } from '../store.js';
 import { BrakedWrites } from './braked-writes.js';

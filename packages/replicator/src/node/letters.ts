@@ -1,12 +1,7 @@
 import { isMalformed, type Malformed } from '@konsul/rpc/protobuf';
-import {
-  type FederationRecord,
-  heardAs,
-  type Message,
-  type Reader,
-  sealingSecrets,
-  withoutSecrets,
-} from '../core/index.js';
+import type { FederationRecord } from '../core/index.js';
+import type { Message } from '../core/messages.js';
+import { heardAs, type Reader, sealingSecrets, withoutSecrets } from '../core/secrecy.js';
 import { messageCodec } from '../wire/message-codec.js';
 import { sealedCodec } from '../wire/sealed-codec.js';
 import { type Route, sealFinder, sealsOf } from './seal.js';

@@ -2,7 +2,6 @@ import type { Cancel } from '@konsul/runtime';
 import {
   type CommitResult,
   type DifferenceSize,
-  defaultWholeMax,
   emptyRoleState,
   type Item,
   type ItemReader,
@@ -12,6 +11,7 @@ import {
   type SetAside,
   type Version,
 } from '../core/index.js';
+import { defaultWholeMax } from '../core/whole-limit.js';
 import type { ReplicationSource } from '../store.js';
 
 /** Maximum number of stored ids of forwarded writes. */

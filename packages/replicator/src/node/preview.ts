@@ -1,17 +1,16 @@
+import type { CommittedData } from '../core/answer-pull.js';
 import {
   type Answer,
   type CatchUp,
-  type CommittedData,
   emptyRoleState,
   type FederationRecord,
   type ItemIndex,
   type ItemReader,
-  isSameValue,
-  makePull,
-  readAnswer,
-  type SentPull,
   type TakeOver,
 } from '../core/index.js';
+import { isSameValue } from '../core/item.js';
+import { makePull } from '../core/make-pull.js';
+import { readAnswer, type SentPull } from '../core/read-answer.js';
 
 /** Maximum number of keys in each list of a preview. All keys are counted. */
 const KEYS_NAMED_MAX = 1_000;

@@ -4,7 +4,7 @@ import {
   type Metrics,
   type OccasionalLog,
   unreachable,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { ReplicatorReport } from '../core/index.js';
 import type { ReplicatorEvents } from '../events.js';
 

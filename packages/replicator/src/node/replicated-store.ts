@@ -1,5 +1,5 @@
 import { type Codec, isMalformed } from '@konsul/rpc/protobuf';
-import { type Cancel, option } from '@konsul/runtime';
+import { type Cancel, option } from '@konsul/runtime/internal';
 import type { CommitResult, RoleCommand } from '../core/index.js';
 import { isFit } from '../core/role/writing.js';
 import { ReplicatorError, refuseOption } from '../errors.js';

@@ -1,5 +1,6 @@
-import { type Cancel, warnOnce } from '@konsul/runtime';
-import { type ClosedReason, syncedVersionOf } from '../core/index.js';
+import { type Cancel, warnOnce } from '@konsul/runtime/internal';
+import { syncedVersionOf } from '../core/history.js';
+import type { ClosedReason } from '../core/index.js';
 import { ReplicatorError } from '../errors.js';
 import type { MemoryState } from './memory-state.js';
 

@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, type Logger, paceOf } from '@konsul/runtime';
+import { type Cancel, type Clock, type Logger, paceOf } from '@konsul/runtime/internal';
 import type { ItemIndex } from '../core/index.js';
 
 const INTERVAL_MS_MAX = 30_000;

@@ -1,10 +1,5 @@
-import {
-  type CommitResult,
-  drawId,
-  type GlobalWrite,
-  type RoleAction,
-  type WriteOperation,
-} from '../core/index.js';
+import { drawId } from '../core/core-parts.js';
+import type { CommitResult, GlobalWrite, RoleAction, WriteOperation } from '../core/index.js';
 import type { ReplicationTarget } from '../store.js';
 
 /** The time limit of a commit. */

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { digestOf, headIn, headsIn, isSameItem, syncedVersionOf } from '../core/index.js';
+import { digestOf } from '../core/digest.js';
+import { syncedVersionOf } from '../core/history.js';
+import { isSameItem } from '../core/item.js';
+import { headIn, headsIn } from '../core/item-head.js';
 import { type ContractCase, commit, found, set, textOf, write } from './contract.js';
 
 /** The rules of `ReplicationSource` for reading. */

@@ -1,11 +1,6 @@
 import assert from 'node:assert/strict';
-import {
-  emptyRoleState,
-  type Item,
-  syncedVersionOf,
-  type TakeOver,
-  type WriteOperation,
-} from '../core/index.js';
+import { syncedVersionOf } from '../core/history.js';
+import { emptyRoleState, type Item, type TakeOver, type WriteOperation } from '../core/index.js';
 import type { ReplicationTarget } from '../store.js';
 import { bytesOf, type ContractCase, commit, found, set, textOf, write } from './contract.js';
 

@@ -17,7 +17,7 @@ import {
   small,
   text,
   texts,
-} from '@konsul/rpc/protobuf';
+} from '@konsul/rpc/protobuf/internal';
 import type {
   Patience,
   RoleAction,

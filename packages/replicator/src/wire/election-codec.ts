@@ -4,7 +4,7 @@ import {
   encodeConfiguration,
   type RaftMessage,
   type SnapshotMetadata,
-} from '@konsul/raft/core';
+} from '@konsul/raft/core/internal';
 import {
   bytes,
   count,
@@ -19,7 +19,7 @@ import {
   type NestableCodec,
   optional,
   text,
-} from '@konsul/rpc/protobuf';
+} from '@konsul/rpc/protobuf/internal';
 import type { VoterState } from '../core/index.js';
 import { atMost, checkText, choice, name, reject } from './limits.js';
 

@@ -1,5 +1,6 @@
 import { isMalformed } from '@konsul/rpc/protobuf';
-import { isByGuest as isGuestMessage, type Message } from '../core/index.js';
+import type { Message } from '../core/messages.js';
+import { isByGuest as isGuestMessage } from '../core/secrecy.js';
 import { messageCodec } from './message-codec.js';
 import { sealedCodec } from './sealed-codec.js';
 

@@ -4,8 +4,5 @@
 export type { Codec, Malformed } from '@konsul/rpc/protobuf';
 export { isMalformed } from '@konsul/rpc/protobuf';
 export { commandCodec } from './command-codec.js';
-export { isByGuest } from './guests.js';
 export { messageCodec } from './message-codec.js';
 export { roleCodec } from './role-codec.js';
-export type { Sealed } from './sealed-codec.js';
-export { sealedCodec } from './sealed-codec.js';

@@ -11,7 +11,7 @@ import {
   strictCodec,
   text,
   texts,
-} from '@konsul/rpc/protobuf';
+} from '@konsul/rpc/protobuf/internal';
 
 /**
  * Maximum size of one message: the largest answer that any configuration allows, plus space for the

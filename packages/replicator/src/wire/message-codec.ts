@@ -14,8 +14,9 @@ import {
   required,
   signed,
   messageCodec as tableCodec,
-} from '@konsul/rpc/protobuf';
-import type { Beat, ElectionOffer, Message, Proof } from '../core/index.js';
+} from '@konsul/rpc/protobuf/internal';
+import type { Beat, ElectionOffer, Proof } from '../core/index.js';
+import type { Message } from '../core/messages.js';
 import { COUNT_MAX, raftMessages } from './election-codec.js';
 import { atMost, boundedCodec, name, names, shortText } from './limits.js';
 import { claim, record, runs, seen, version } from './parts.js';

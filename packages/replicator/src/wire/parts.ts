@@ -17,21 +17,21 @@ import {
   small,
   smalls,
   text,
-} from '@konsul/rpc/protobuf';
+} from '@konsul/rpc/protobuf/internal';
+import { HISTORY_LENGTH_MAX } from '../core/history.js';
 import { HOME_SOURCES, type Home } from '../core/home.js';
-import {
-  type CatchUp,
-  type Claim,
-  type FederationRecord,
-  HISTORY_LENGTH_MAX,
-  type Item,
-  type Position,
-  type Run,
-  type RunHistory,
-  type RunId,
-  SECRETS_MAX,
-  type Version,
+import type {
+  CatchUp,
+  Claim,
+  FederationRecord,
+  Item,
+  Position,
+  Run,
+  RunHistory,
+  RunId,
+  Version,
 } from '../core/index.js';
+import { SECRETS_MAX } from '../core/record.js';
 import { atMost, checkText, choice, name, names, reject, SEEN_COUNT_MAX } from './limits.js';
 
 const RUN_BYTES = 8;

@@ -14,7 +14,7 @@ import {
   small,
   smalls,
   text,
-} from '@konsul/rpc/protobuf';
+} from '@konsul/rpc/protobuf/internal';
 import type { Answer, AnswerContent, Pull, PullQuery } from '../core/index.js';
 import { names, reject, shortText } from './limits.js';
 import {

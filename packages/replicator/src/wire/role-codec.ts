@@ -7,7 +7,7 @@ import {
   maybe,
   maybeNested,
   messageCodec,
-} from '@konsul/rpc/protobuf';
+} from '@konsul/rpc/protobuf/internal';
 import type { Closed, ClosedReason, Removal, RoleState } from '../core/index.js';
 import type { Freeze, Heard } from '../core/role-state.js';
 import { patience } from './command-codec.js';

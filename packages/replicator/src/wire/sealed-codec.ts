@@ -1,5 +1,11 @@
-import { type Codec, codecOf, many, messageCodec, passingBytes } from '@konsul/rpc/protobuf';
-import { SECRETS_MAX } from '../core/index.js';
+import {
+  type Codec,
+  codecOf,
+  many,
+  messageCodec,
+  passingBytes,
+} from '@konsul/rpc/protobuf/internal';
+import { SECRETS_MAX } from '../core/record.js';
 import { atMost, boundedCodec, reject } from './limits.js';
 
 /** The size of an HMAC-SHA256. */

@@ -8,7 +8,7 @@ import {
   messageCodec,
   passingBytes,
   small,
-} from '@konsul/rpc/protobuf';
+} from '@konsul/rpc/protobuf/internal';
 import { boundedCodec, shortText } from './limits.js';
 
 /** Asks for bytes of an answer that its source keeps. */

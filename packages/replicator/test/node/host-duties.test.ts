@@ -3,9 +3,7 @@ import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { finish, pass } from '../../../../test/support/steps.js';
 import {
-  commandCodec,
   createReplicator,
-  isByGuest,
   MemoryPeers,
   MemoryStore,
   type Peers,
@@ -16,6 +14,8 @@ import {
   writeLetter,
 } from '../../src/index.js';
 import { replicationSourceContract, replicationTargetContract } from '../../src/testing/index.js';
+import { commandCodec } from '../../src/wire/command-codec.js';
+import { isByGuest } from '../../src/wire/guests.js';
 import { bytesOf, textOf } from './cluster.js';
 
 const set = (key: string, text = key): WriteOperation[] => [

@@ -1,16 +1,16 @@
 import { silentMetrics } from '@konsul/runtime';
 import { afterEach, describe, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
+import type { CommittedData } from '../../src/core/answer-pull.js';
+import { ItemIndex } from '../../src/core/item-index.js';
+import { makePull } from '../../src/core/make-pull.js';
 import {
-  type CommittedData,
   createReplicator,
-  ItemIndex,
   isReplicatorError,
   type Malformed,
   type MemoryPeers,
   MemoryStore,
   type Message,
-  makePull,
   type Reader,
   type ReplicatorOptions,
   type RoleState,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { createReplicator, itemKinds, MemoryPeers, MemoryStore } from '../../src/index.js';
+import { itemKinds } from '../../src/core/item.js';
+import { createReplicator, MemoryPeers, MemoryStore } from '../../src/index.js';
 
 function start() {
   const store = new MemoryStore('dc1');

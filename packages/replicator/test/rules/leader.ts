@@ -3,12 +3,12 @@ import {
   type Answer,
   type DifferenceSize,
   defaultReplicatorConfig,
-  defaultWholeMax,
   type Pull,
   ReplicatorCore,
   type ReplicatorEffect,
   type ReplicatorInput,
 } from '../../src/core/index.js';
+import { defaultWholeMax } from '../../src/core/whole-limit.js';
 import type { Site } from './site.js';
 
 export interface LeaderOptions {

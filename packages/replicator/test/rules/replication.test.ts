@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Pull, readAnswer } from '../../src/core/index.js';
+import type { Pull } from '../../src/core/index.js';
+import { readAnswer } from '../../src/core/read-answer.js';
 import { federate, promote, type Site } from './site.js';
 
 const changes = { type: 'changes', nodes: undefined } as const;

@@ -1,9 +1,9 @@
+import { answerPull } from '../../src/core/answer-pull.js';
+import { claimOf } from '../../src/core/claim.js';
+import { syncedVersionOf } from '../../src/core/history.js';
 import {
   type Answer,
-  answerPull,
   type Beat,
-  beatOf,
-  claimOf,
   emptyRoleState,
   type Item,
   ItemIndex,
@@ -13,12 +13,12 @@ import {
   type RoleOutcome,
   type RoleRefusal,
   type RoleState,
-  readAnswer,
   reduceRole,
-  seenBy,
-  syncedVersionOf,
 } from '../../src/core/index.js';
+import { readAnswer } from '../../src/core/read-answer.js';
+import { beatOf } from '../../src/core/role/hearing.js';
 import { assertRole } from '../../src/core/role-invariants.js';
+import { seenBy } from '../../src/core/role-state.js';
 
 let drawn = 0;
 /** A number that was never returned before, as 16 digits. */

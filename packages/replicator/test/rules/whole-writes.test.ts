@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { defaultReplicatorConfig, syncedVersionOf } from '../../src/core/index.js';
+import { syncedVersionOf } from '../../src/core/history.js';
+import { defaultReplicatorConfig } from '../../src/core/index.js';
 import { Leader } from './leader.js';
 import { federate, joinBy, promote, Site } from './site.js';
 

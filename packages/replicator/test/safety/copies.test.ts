@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { claimOf } from '../../src/core/claim.js';
 import { GroupTransport } from '../../src/core/election/group-transport.js';
-import { type Answer, claimOf, holdsVersion, type Pull, readAnswer } from '../../src/core/index.js';
+import type { Answer, Pull } from '../../src/core/index.js';
 import { PullHandler } from '../../src/core/pull-handler.js';
+import { readAnswer } from '../../src/core/read-answer.js';
 import { prove } from '../../src/core/role/switching.js';
+import { holdsVersion } from '../../src/core/role-state.js';
 import { Leader } from '../rules/leader.js';
 import { draw, promote, type Site } from '../rules/site.js';
 import { members, partsOf, voters, win } from './states.js';

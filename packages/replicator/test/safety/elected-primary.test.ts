@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { compareClaims } from '../../src/core/claim.js';
 import { GROUP_CONFIG } from '../../src/core/election/group-member.js';
 import { hasGoneBack, ProgressMarks } from '../../src/core/election/voter-progress.js';
-import { type Beat, compareClaims, hasElections, isOpen } from '../../src/core/index.js';
+import type { Beat } from '../../src/core/index.js';
+import { hasElections } from '../../src/core/record.js';
+import { isOpen } from '../../src/core/role-state.js';
 import { Leader } from '../rules/leader.js';
 import { draw, type Site } from '../rules/site.js';
 import { changeRecord, enterTerm, NAMES, voterOf, voters, win } from './states.js';

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
 import { finish, held, outcomeOf, pass } from '../../../../test/support/steps.js';
-import { homeOf } from '../../src/core/index.js';
+import { homeOf } from '../../src/core/record.js';
 import { Datacenter, RunningFederation } from './running-federation.js';
 
 const SWITCH = { type: 'freeze', to: 'dc2', token: '0123456789abcdef', epoch: 1 } as const;

@@ -1,8 +1,8 @@
 import type { Rng } from '@konsul/runtime';
+import { drawId } from '../../src/core/core-parts.js';
 import {
   type CommitResult,
   type DifferenceSize,
-  drawId,
   emptyRoleState,
   type Item,
   ItemIndex,

@@ -1,4 +1,5 @@
-import type { Message, Position, RoleAction, Version } from '../../src/core/index.js';
+import type { Position, RoleAction, Version } from '../../src/core/index.js';
+import type { Message } from '../../src/core/messages.js';
 import { numberOf } from './datacenter.js';
 
 const version = (one: Version | Position | undefined): string => {

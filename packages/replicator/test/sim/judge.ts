@@ -1,13 +1,10 @@
-import {
-  compareVersions,
-  covers,
-  type FederationRecord,
-  isOneFederation,
-  isOpen,
-  isSameVersion,
-  type Message,
-} from '../../src/core/index.js';
+import { compareVersions, covers } from '../../src/core/history.js';
+import type { FederationRecord } from '../../src/core/index.js';
+import type { Message } from '../../src/core/messages.js';
+import { isOneFederation } from '../../src/core/record.js';
 import { assertRole } from '../../src/core/role-invariants.js';
+import { isOpen } from '../../src/core/role-state.js';
+import { isSameVersion } from '../../src/core/version.js';
 import { type Committed, type Data, type Datacenter, numberOf, type Truth } from './datacenter.js';
 import { textOf } from './letters.js';
 import { findMixture } from './wholeness.js';

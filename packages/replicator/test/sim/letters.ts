@@ -1,11 +1,11 @@
+import type { FederationRecord } from '../../src/core/index.js';
+import type { Message } from '../../src/core/messages.js';
 import {
-  type FederationRecord,
   heardAs,
-  type Message,
   type Reader,
   sealingSecrets,
   type withoutSecrets,
-} from '../../src/core/index.js';
+} from '../../src/core/secrecy.js';
 
 /**
  * A message in flight. Its seals are simply the secrets themselves, since the simulation forges

@@ -1,4 +1,5 @@
-import { drawId, drawSecret, type RoleAction } from '../../src/core/index.js';
+import { drawId, drawSecret } from '../../src/core/core-parts.js';
+import type { RoleAction } from '../../src/core/index.js';
 import { bytesOf, type Datacenter, emptyData } from './datacenter.js';
 import { KEYS } from './judge.js';
 import { NAMES, type World } from './world.js';

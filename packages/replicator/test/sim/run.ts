@@ -1,4 +1,5 @@
-import { randomBelow, randomRatio, seededRng } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
 import { Violation } from './judge.js';
 import { type Operation, operate } from './operations.js';
 import { NAMES, type Parts, soundParts, World } from './world.js';

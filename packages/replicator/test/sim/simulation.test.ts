@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defaultWholeMax } from '../../src/core/index.js';
+import { defaultWholeMax } from '../../src/core/whole-limit.js';
 import { draw, play, shrink } from './run.js';
 import { soundParts } from './world.js';
 

@@ -2,16 +2,16 @@ import { type Rng, seededRng } from '@konsul/runtime';
 import {
   type DifferenceSize,
   defaultReplicatorConfig,
-  isPrimary,
-  type Message,
   type ReplicatorEffect,
   type RequestMessage,
   type ResponseMessage,
   type RoleAction,
   type RoleState,
   reduceRole,
-  withoutSecrets,
 } from '../../src/core/index.js';
+import type { Message } from '../../src/core/messages.js';
+import { isPrimary } from '../../src/core/role-state.js';
+import { withoutSecrets } from '../../src/core/secrecy.js';
 import {
   bytesOf,
   Datacenter,

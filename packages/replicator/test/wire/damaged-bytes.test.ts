@@ -1,6 +1,9 @@
-import { randomBelow, seededRng } from '@konsul/runtime';
+import { isMalformed } from '@konsul/rpc/protobuf';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
 import { describe, expect, it } from 'vitest';
-import { commandCodec, isMalformed, messageCodec, roleCodec } from '../../src/index.js';
+import { commandCodec } from '../../src/wire/command-codec.js';
+import { messageCodec } from '../../src/wire/message-codec.js';
+import { roleCodec } from '../../src/wire/role-codec.js';
 import { actions, messages, states } from './samples.js';
 
 const originals = [

@@ -1,6 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { Codec } from '@konsul/rpc/protobuf';
 import { describe, expect, it } from 'vitest';
-import { type Codec, commandCodec, messageCodec, roleCodec } from '../../src/index.js';
+import { commandCodec } from '../../src/wire/command-codec.js';
+import { messageCodec } from '../../src/wire/message-codec.js';
+import { roleCodec } from '../../src/wire/role-codec.js';
 import { actions, messages, states } from './samples.js';
 
 // Every release must be able to read these recorded bytes. RECORD=1 records new samples. If the

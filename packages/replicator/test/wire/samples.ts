@@ -1,5 +1,6 @@
-import { encodeConfiguration, type RaftMessage } from '@konsul/raft/core';
-import type { Item, Message, RoleAction, RoleState, TakeOver } from '../../src/index.js';
+import { encodeConfiguration, type RaftMessage } from '@konsul/raft/core/internal';
+import type { TakeOver } from '../../src/core/role-command.js';
+import type { Item, Message, RoleAction, RoleState } from '../../src/index.js';
 
 // One sample of every kind of value that is ever encoded; together the samples set every field.
 const claim = { cuts: 1, epoch: 7, primary: 'dc2' };

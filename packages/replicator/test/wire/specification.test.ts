@@ -1,13 +1,8 @@
-import { type Rng, randomBelow, seededRng } from '@konsul/runtime';
+import { type Rng, randomBelow, seededRng } from '@konsul/runtime/internal';
 import { expect, it } from 'vitest';
 import { protoFile } from '../../../../test/support/proto-file.js';
-import {
-  type Codec,
-  commandCodec,
-  messageCodec,
-  roleCodec,
-  sealedCodec,
-} from '../../src/wire/index.js';
+import { type Codec, commandCodec, messageCodec, roleCodec } from '../../src/wire/index.js';
+import { sealedCodec } from '../../src/wire/sealed-codec.js';
 import { trailerCodec } from '../../src/wire/trailer-codec.js';
 import { actions, messages, states } from './samples.js';
 

@@ -1,4 +1,4 @@
-import { type Deadline, DeadlineQueue } from '@konsul/runtime/core';
+import { type Deadline, DeadlineQueue } from '@konsul/runtime/core/internal';
 import { extendedDeadlineMs } from './progress.js';
 
 /** The time limit of one call. */

@@ -9,7 +9,7 @@ export interface CallError {
   /** True when the call was certainly not run. */
   readonly isNotRun: boolean;
   /**
-   * True when the protocol itself raised the error, with a {@link ProtocolErrorCode}, and not the
+   * True when the protocol itself raised the error, and not the
    * method.
    */
   readonly isByProtocol: boolean;
@@ -24,7 +24,7 @@ export interface RequestFrame {
   /** Time left when the request was sent, in milliseconds; 0 for no limit. */
   readonly deadlineMs: number;
   /**
-   * Bytes of answers that may be sent before more credit arrives, at most {@link WINDOW_BYTES_MAX};
+   * Bytes of answers that may be sent before more credit arrives, at most 1 MiB;
    * 0 asks for a single answer.
    */
   readonly windowBytes: number;

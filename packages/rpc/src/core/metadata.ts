@@ -1,4 +1,4 @@
-import { utf8Length } from '@konsul/runtime/core';
+import { utf8Length } from '@konsul/runtime/core/internal';
 
 /** Texts that travel beside the body of a call, such as the context of a trace. */
 export type CallMetadata = Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-import { backoffMs, type Rng } from '@konsul/runtime/core';
+import { backoffMs, type Rng } from '@konsul/runtime/core/internal';
 
 export interface ReconnectPolicyOptions {
   /** Wait after a first failure, before jitter, in milliseconds. Default 100. */

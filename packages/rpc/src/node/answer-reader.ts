@@ -1,4 +1,4 @@
-import { answerCostBytes } from '../core/index.js';
+import { answerCostBytes } from '../core/frame.js';
 import type { RpcError } from '../errors.js';
 
 export interface AnswerReaderOptions {

@@ -1,13 +1,19 @@
-import { type Clock, Driver, type Logger, type Metrics, type OccasionalLog } from '@konsul/runtime';
+import {
+  type Clock,
+  Driver,
+  type Logger,
+  type Metrics,
+  type OccasionalLog,
+} from '@konsul/runtime/internal';
 import {
   type AnswererEffect,
   type AnswererInput,
   AnswererSession,
   type CallError,
-  type CallProgress,
   type Frame,
   type KeepAliveOptions,
 } from '../core/index.js';
+import type { CallProgress } from '../core/progress.js';
 import type { SendOrder } from '../core/transfer/piece-sender.js';
 import { pacesBursts } from '../core/transfer/transfer-frame.js';
 import { FRAME_OVERHEAD_BYTES } from '../wire/frame-codec.js';

@@ -1,14 +1,18 @@
 import type { Socket } from 'node:net';
-import { type Cancel, type Clock, type Endpoint, labelMessage, wantsLabels } from '@konsul/runtime';
+import {
+  type Cancel,
+  type Clock,
+  type Endpoint,
+  labelMessage,
+  wantsLabels,
+} from '@konsul/runtime/internal';
 import {
   AcceptHandshake,
   type AcceptOutcome,
   type AcceptRejectReason,
-  encodeFrame,
-  type Hello,
-  type HelloAck,
-  type PeerIdentity,
-} from '../core/index.js';
+} from '../core/accept-handshake.js';
+import type { Hello, HelloAck, PeerIdentity } from '../core/hello.js';
+import { encodeFrame } from '../core/index.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import { certifiedDatacenterOf } from './certified-datacenter.js';
 import type { HandshakeGate, WaitingDial } from './handshake-gate.js';

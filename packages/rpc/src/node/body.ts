@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { RpcError } from '../errors.js';
 
 /** The body of a request or an answer. A text is sent as UTF-8, and `undefined` as no bytes. */

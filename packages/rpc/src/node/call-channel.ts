@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '@konsul/runtime';
-import type { CallProgress, Frame, RequestFrame, ResponseFrame } from '../core/index.js';
+import type { Frame, RequestFrame, ResponseFrame } from '../core/index.js';
+import type { CallProgress } from '../core/progress.js';
 import { PieceAssembler } from '../core/transfer/piece-assembler.js';
 import { PieceSender, type SendOrder } from '../core/transfer/piece-sender.js';
 import type { PieceFrame, WireFrame } from '../core/transfer/transfer-frame.js';

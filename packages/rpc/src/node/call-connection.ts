@@ -1,4 +1,4 @@
-import { POOLING_CAPABILITY } from '../core/index.js';
+import { POOLING_CAPABILITY } from '../core/hello.js';
 import { RpcError } from '../errors.js';
 import { CallerConnection, type CallerConnectionOptions } from './caller-connection.js';
 import type { PoolableConnection } from './connection-slot.js';

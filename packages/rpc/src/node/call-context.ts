@@ -1,6 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
-import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime';
-import type { AbortReason, CallMetadata, CallProgress, Hello } from '../core/index.js';
+import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime/internal';
+import type { Hello } from '../core/hello.js';
+import type { AbortReason, CallMetadata } from '../core/index.js';
+import type { CallProgress } from '../core/progress.js';
 import type { Body, BodyCodec } from './body.js';
 import type { AcceptedConnection } from './protocol-route.js';
 

@@ -1,4 +1,4 @@
-import { type CancelSignal, isError } from '@konsul/runtime';
+import { type CancelSignal, isError } from '@konsul/runtime/internal';
 import type { CallError } from '../core/index.js';
 import { isRpcError, RpcError } from '../errors.js';
 

@@ -1,9 +1,5 @@
-import {
-  type CallMetadata,
-  METADATA_BYTES_MAX,
-  METADATA_ENTRY_BYTES,
-  metadataBytes,
-} from '../core/index.js';
+import type { CallMetadata } from '../core/index.js';
+import { METADATA_BYTES_MAX, METADATA_ENTRY_BYTES, metadataBytes } from '../core/metadata.js';
 import { refuseOption } from '../errors.js';
 
 /**

@@ -4,7 +4,7 @@ import {
   type OptionReport,
   option,
   warnOnce,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { DEFAULT_CALL_DEADLINE_MS } from '../config.js';
 import { refuseOption } from '../errors.js';
 

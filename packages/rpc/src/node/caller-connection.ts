@@ -5,19 +5,19 @@ import {
   type Logger,
   type Metrics,
   type OccasionalLog,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
+import { WINDOW_BYTES_MAX } from '../core/frame.js';
+import type { PeerIdentity } from '../core/hello.js';
 import {
   type CallerEffect,
   type CallerInput,
   CallerSession,
   type CallFailure,
-  type CallProgress,
   type Frame,
   type KeepAliveOptions,
-  metadataBytes,
-  type PeerIdentity,
-  WINDOW_BYTES_MAX,
 } from '../core/index.js';
+import { metadataBytes } from '../core/metadata.js';
+import type { CallProgress } from '../core/progress.js';
 import { isPacedBy, TRANSFER_CAPABILITY } from '../core/transfer/transfer-frame.js';
 import { WireIds } from '../core/transfer/wire-ids.js';
 import { RpcError } from '../errors.js';

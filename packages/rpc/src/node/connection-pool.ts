@@ -10,9 +10,9 @@ import {
   type OccasionalLog,
   systemClock,
   wantsLabels,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { DEFAULT_WINDOW_BYTES } from '../config.js';
-import type { PeerIdentity, ProtocolName } from '../core/index.js';
+import type { PeerIdentity, ProtocolName } from '../core/hello.js';
 import { callerIdentity, pacesBursts } from '../core/transfer/transfer-frame.js';
 import { isRpcError, RpcError, refuseOption } from '../errors.js';
 import { resolveIdentity } from '../identity.js';

@@ -1,5 +1,5 @@
 import type { Cancel, Clock, Rng } from '@konsul/runtime';
-import { ReconnectPolicy, type ReconnectPolicyOptions } from '../core/index.js';
+import { ReconnectPolicy, type ReconnectPolicyOptions } from '../core/reconnect-policy.js';
 import { isRpcError, RpcError } from '../errors.js';
 
 /** A connection that can be kept for later use. */

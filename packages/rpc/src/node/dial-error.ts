@@ -5,7 +5,7 @@ import {
   formatEndpoint,
   isError,
   systemReason,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { isRpcError, RpcError, type RpcErrorCode, type RpcErrorOptions } from '../errors.js';
 import { type DialFault, withFault } from './dial-fault.js';
 

@@ -1,4 +1,10 @@
-import { type Clock, FaultLog, formatEndpoint, isError, type Logger } from '@konsul/runtime';
+import {
+  type Clock,
+  FaultLog,
+  formatEndpoint,
+  isError,
+  type Logger,
+} from '@konsul/runtime/internal';
 import { isRpcError, type RpcError } from '../errors.js';
 import type { Peer } from './dialer.js';
 import { routeKey } from './route-rule.js';

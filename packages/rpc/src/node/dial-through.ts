@@ -1,4 +1,4 @@
-import { type Cancel, type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Cancel, type Endpoint, formatEndpoint } from '@konsul/runtime/internal';
 import { isRpcError, RpcError } from '../errors.js';
 import { gatewayFailure } from './dial-error.js';
 import { withFault } from './dial-fault.js';

@@ -11,16 +11,15 @@ import {
   sourceAddress,
   streamSocket,
   wantsLabels,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
+import { DialHandshake, type DialOutcome } from '../core/dial-handshake.js';
+import { TLS_BYTE } from '../core/first-byte.js';
 import {
-  DialHandshake,
-  type DialOutcome,
   type PeerIdentity,
   PROTOCOL_VERSION_MAX,
   PROTOCOL_VERSION_MIN,
   type ProtocolName,
-  TLS_BYTE,
-} from '../core/index.js';
+} from '../core/hello.js';
 import { RpcError } from '../errors.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import { certifiedDatacenterOf, foreignCertificateProblem } from './certified-datacenter.js';

@@ -4,8 +4,9 @@ import {
   type Metrics,
   type OccasionalLog,
   wantsLabels,
-} from '@konsul/runtime';
-import { type CallProgress, FrameDecoder } from '../core/index.js';
+} from '@konsul/runtime/internal';
+import { FrameDecoder } from '../core/index.js';
+import type { CallProgress } from '../core/progress.js';
 import type { WireFrame } from '../core/transfer/transfer-frame.js';
 import { decodeRpcFrame, encodeRpcFrame, responseIdOf } from '../wire/frame-codec.js';
 import { frameLabel } from './labels.js';

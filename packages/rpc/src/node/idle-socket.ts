@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { realTimers } from '@konsul/runtime';
+import { realTimers } from '@konsul/runtime/internal';
 
 /**
  * Watches an idle connection by reading from it, because a socket that is not read does not notice

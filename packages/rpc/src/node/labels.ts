@@ -1,4 +1,4 @@
-import { type Clock, type Label, labelEvent } from '@konsul/runtime';
+import { type Clock, type Label, labelEvent } from '@konsul/runtime/internal';
 import type { WireFrame } from '../core/transfer/transfer-frame.js';
 import { isRpcError } from '../errors.js';
 import type { Peer } from './dialer.js';

@@ -1,5 +1,6 @@
 import type { CancelSignal } from '@konsul/runtime';
-import type { CallMetadata, CallProgress } from '../core/index.js';
+import type { CallMetadata } from '../core/index.js';
+import type { CallProgress } from '../core/progress.js';
 
 /** The options of a call whose request or answer may take long to travel. */
 export interface TransferOptions {
@@ -31,7 +32,7 @@ export interface CallOptions extends TransferOptions {
   readonly metadata?: CallMetadata | undefined;
   /** Cancels the call. */
   readonly signal?: AbortSignal;
-  /** Cancels a call that has no `signal`. A `Cancellation` is cheaper to make than that. */
+  /** Cancels a call that has no `signal`. It can be cheaper to make than an `AbortSignal`. */
   readonly cancellation?: CancelSignal | undefined;
   /**
    * Called when the peer has been reached and the request is sent: from then on the call may run.

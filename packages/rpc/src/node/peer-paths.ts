@@ -1,5 +1,11 @@
-import { type Clock, type Endpoint, formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
-import { shuffle } from '@konsul/runtime/core';
+import { shuffle } from '@konsul/runtime/core/internal';
+import {
+  type Clock,
+  type Endpoint,
+  formatEndpoint,
+  type Metrics,
+  type Rng,
+} from '@konsul/runtime/internal';
 import { isRpcError } from '../errors.js';
 import { dialBack } from './dial-back.js';
 import { dialThrough } from './dial-through.js';

@@ -7,7 +7,7 @@ import {
   type OptionRules,
   option,
   type Rng,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import {
   boundedOption,
   COUNT_BOUNDS,
@@ -19,12 +19,9 @@ import {
   DEFAULT_REQUEST_BYTES_MAX,
   TIMEOUT_BOUNDS,
 } from '../config.js';
-import type {
-  KeepAliveOptions,
-  PeerIdentity,
-  ProtocolName,
-  ReconnectPolicyOptions,
-} from '../core/index.js';
+import type { PeerIdentity, ProtocolName } from '../core/hello.js';
+import type { KeepAliveOptions } from '../core/index.js';
+import type { ReconnectPolicyOptions } from '../core/reconnect-policy.js';
 import { type IdentityOptions, identityRule } from '../identity.js';
 import { type TlsCredentials, tlsRule } from './tls-options.js';
 

@@ -1,4 +1,4 @@
-import type { PeerIdentity, ProtocolName } from '../core/index.js';
+import type { PeerIdentity, ProtocolName } from '../core/hello.js';
 import type { Body } from './body.js';
 import type { PeerContact } from './call-channel.js';
 import type { DialledConnection, Peer } from './dialer.js';

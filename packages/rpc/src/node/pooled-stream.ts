@@ -1,5 +1,5 @@
 import type { ByteStream, Cancel, Clock, Endpoint } from '@konsul/runtime';
-import { type PeerIdentity, POOLING_CAPABILITY } from '../core/index.js';
+import { type PeerIdentity, POOLING_CAPABILITY } from '../core/hello.js';
 import type { PoolableConnection } from './connection-slot.js';
 import type { DialledConnection } from './dialer.js';
 import { PieceWriter } from './piece-writer.js';

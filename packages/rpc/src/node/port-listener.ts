@@ -15,14 +15,16 @@ import {
   SourceLimits,
   serverPort,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import {
   boundedOption,
   COUNT_BOUNDS,
   DEFAULT_HANDSHAKE_TIMEOUT_MS,
   TIMEOUT_BOUNDS,
 } from '../config.js';
-import { type AcceptRejectReason, encodeFrame, type PeerIdentity } from '../core/index.js';
+import type { AcceptRejectReason } from '../core/accept-handshake.js';
+import type { PeerIdentity } from '../core/hello.js';
+import { encodeFrame } from '../core/index.js';
 import { answererIdentity, isPacedBy } from '../core/transfer/transfer-frame.js';
 import { RpcError, refuseOption } from '../errors.js';
 import { resolveIdentity } from '../identity.js';

@@ -5,7 +5,7 @@ import {
   type Network,
   type OptionRules,
   option,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { type IdentityOptions, identityRule } from '../identity.js';
 import { type TlsCredentials, tlsRule } from './tls-options.js';
 

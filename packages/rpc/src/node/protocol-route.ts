@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { ByteStream, Endpoint } from '@konsul/runtime';
-import type { Hello, ProtocolName } from '../core/index.js';
+import type { Hello, ProtocolName } from '../core/hello.js';
 
 /** A connection whose hello has been accepted. */
 export interface AcceptedConnection {

@@ -8,8 +8,8 @@ import {
   type OptionRules,
   option,
   type StreamTransport,
-} from '@konsul/runtime';
-import type { Hello, ProtocolName } from '../core/index.js';
+} from '@konsul/runtime/internal';
+import type { Hello, ProtocolName } from '../core/hello.js';
 import { isRpcError, RpcError, refuseOption } from '../errors.js';
 import type { Peer } from './dialer.js';
 import { OwnedStream } from './owned-stream.js';

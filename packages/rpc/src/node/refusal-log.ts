@@ -6,8 +6,8 @@ import {
   FaultLog,
   type Logger,
   type OccasionalLog,
-} from '@konsul/runtime';
-import type { AcceptRejectReason } from '../core/index.js';
+} from '@konsul/runtime/internal';
+import type { AcceptRejectReason } from '../core/accept-handshake.js';
 import { certificateCure } from './tls-cures.js';
 
 const REFUSED = 'a connection to the server port was refused';

@@ -36,7 +36,7 @@ export interface ReverseConnections {
    */
   expect(isDialOnly: (name: string) => boolean): () => void;
   /**
-   * Keeps an idle connection of protocol {@link REVERSE_CONNECTION_PROTOCOL} for a later dial. It is closed
+   * Keeps an idle connection of the protocol `return-way` for a later dial. It is closed
    * instead if no test of `expect` reports the peer as dial-only. The caller must make sure that
    * the connection comes from the peer of this name.
    */

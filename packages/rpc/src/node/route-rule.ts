@@ -1,11 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { TLSSocket } from 'node:tls';
-import {
-  type AcceptRejectReason,
-  type Hello,
-  type HelloRefusal,
-  TLS_REFUSAL,
-} from '../core/index.js';
+import { type AcceptRejectReason, TLS_REFUSAL } from '../core/accept-handshake.js';
+import type { Hello, HelloRefusal } from '../core/hello.js';
 import type { Greeting } from './arrival.js';
 import { foreignCertificateProblem } from './certified-datacenter.js';
 import type { ProtocolRoute } from './protocol-route.js';

@@ -9,7 +9,7 @@ import {
   type OptionRules,
   option,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import {
   boundedOption,
   COUNT_BOUNDS,
@@ -21,7 +21,7 @@ import {
   FRAME_BYTES_BOUNDS,
   TIMEOUT_BOUNDS,
 } from '../config.js';
-import type { PeerIdentity } from '../core/index.js';
+import type { PeerIdentity } from '../core/hello.js';
 import { refuseOption } from '../errors.js';
 import { AnswererConnection } from './answerer-connection.js';
 import type { MethodHandler } from './call-context.js';

@@ -1,5 +1,5 @@
-import { formatEndpoint } from '@konsul/runtime';
-import type { ProtocolName } from '../core/index.js';
+import { formatEndpoint } from '@konsul/runtime/internal';
+import type { ProtocolName } from '../core/hello.js';
 import {
   ConnectionSlot,
   type ConnectionSlotOptions,

@@ -7,7 +7,7 @@ import {
   plainAddress,
   type ServerPort,
   socketStream,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { RpcError } from '../errors.js';
 import { MeteredStream } from './traffic.js';
 

@@ -14,7 +14,7 @@ import {
   type OptionRules,
   option,
   trustAnchors,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { RpcError, refuseOption } from '../errors.js';
 import { withFault } from './dial-fault.js';
 

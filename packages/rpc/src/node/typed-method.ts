@@ -4,7 +4,7 @@ import {
   type OptionRules,
   option,
   type StandardSchema,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { isRpcError, RpcError, refuseOption } from '../errors.js';
 import { type BodyCodec, bytesOf } from './body.js';
 import type { CallContext, RpcHandler } from './call-context.js';

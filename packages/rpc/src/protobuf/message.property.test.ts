@@ -1,30 +1,25 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect } from 'vitest';
 import { compileReader, compileWriter, readByTable, writeByTable } from './compile-message.js';
+import { mappedField, optional } from './field-modifiers.js';
 import {
   bytes,
   count,
   decimal,
-  fieldCodec,
   flag,
   many,
-  mappedField,
   maybe,
   messageCodec,
   nested,
-  oneOf,
-  optional,
   Reader,
-  signed,
-  small,
-  smalls,
-  strictCodec,
   text,
-  textMap,
   texts,
   Writer,
-  wide,
 } from './index.js';
+import { fieldCodec, strictCodec } from './message.js';
+import { signed, small, smalls, wide } from './message-fields.js';
+import { textMap } from './message-maps.js';
+import { oneOf } from './one-of.js';
 
 const fields = {
   name: text(1),

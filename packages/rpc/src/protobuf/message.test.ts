@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { bytes, count, fieldCodec, mappedCodec, messageCodec, nested, text } from './index.js';
+import { bytes, count, messageCodec, nested, text } from './index.js';
+import { fieldCodec, mappedCodec } from './message.js';
 
 const name = fieldCodec(text(1));
 

@@ -1,7 +1,7 @@
 import { fc, test } from '@fast-check/vitest';
 import protobuf from 'protobufjs/minimal.js';
 import { describe, expect } from 'vitest';
-import { Reader, roots, util, Writer } from './index.js';
+import { Reader, Writer } from './index.js';
 
 const unsigned = fc.oneof(
   fc.nat(),
@@ -84,15 +84,13 @@ test.prop([fc.string({ unit, maxLength: 200, size: 'max' })], { examples: [['cut
 );
 
 describe('the application that uses this package', () => {
-  test('still reads Long objects with its protobufjs, and keeps its own roots', () => {
-    expect(util.Long).toBeUndefined();
+  test('still reads Long objects with its protobufjs', () => {
     expect(protobuf.util.Long).toBeDefined();
-    expect(roots).not.toBe(protobuf.roots);
     const bytes = protobuf.Writer.create().uint64(5).finish();
     expect(typeof protobuf.Reader.create(bytes).uint64()).toBe('object');
   });
 
-  test('generated code accepts plain byte arrays as well as buffers', () => {
+  test('the reader accepts plain byte arrays as well as buffers', () => {
     const bytes = Writer.create()
       .bytes(new Uint8Array([1, 2, 3]))
       .string('héllo')

@@ -1,7 +1,8 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect } from 'vitest';
 import { protoFile } from '../../../../test/support/proto-file.js';
-import { type Frame, FrameDecoder, type Hello, type HelloAck } from '../core/index.js';
+import type { Hello, HelloAck } from '../core/hello.js';
+import { type Frame, FrameDecoder } from '../core/index.js';
 import type { WireFrame } from '../core/transfer/transfer-frame.js';
 import { decodeRpcFrame, encodeRpcFrame, responseIdOf } from './frame-codec.js';
 import { handshakeCodec } from './handshake-codec.js';

@@ -1,22 +1,20 @@
-import { type CallError, FRAME_HEADER_BYTES, writeFrameLength } from '../core/index.js';
+import { FRAME_HEADER_BYTES, writeFrameLength } from '../core/frame-decoder.js';
+import type { CallError } from '../core/index.js';
 import type { WireFrame } from '../core/transfer/transfer-frame.js';
+import { mappedField } from '../protobuf/field-modifiers.js';
 import {
   count,
   type Field,
-  fieldCodec,
   flag,
   isMalformed,
-  mappedField,
   maybe,
-  maybeNested,
   messageCodec,
-  oneOf,
-  passingBytes,
-  small,
-  strictCodec,
   text,
   Writer,
 } from '../protobuf/index.js';
+import { fieldCodec, strictCodec } from '../protobuf/message.js';
+import { maybeNested, passingBytes, small } from '../protobuf/message-fields.js';
+import { oneOf } from '../protobuf/one-of.js';
 import { metadataField } from './metadata-field.js';
 
 /** The most bytes that a frame adds to its body: numbers and the method's name. */

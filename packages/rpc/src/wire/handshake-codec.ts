@@ -1,13 +1,7 @@
 import type { HandshakeCodec, Hello, HelloRefusal, PeerIdentity } from '../core/hello.js';
-import {
-  isMalformed,
-  maybeNested,
-  messageCodec,
-  small,
-  strictCodec,
-  text,
-  texts,
-} from '../protobuf/index.js';
+import { isMalformed, messageCodec, text, texts } from '../protobuf/index.js';
+import { strictCodec } from '../protobuf/message.js';
+import { maybeNested, small } from '../protobuf/message-fields.js';
 
 /** The most capabilities of a peer; a hello with more is malformed. */
 const CAPABILITY_COUNT_MAX = 64;

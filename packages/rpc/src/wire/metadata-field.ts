@@ -1,10 +1,7 @@
-import {
-  type CallMetadata,
-  METADATA_BYTES_MAX,
-  METADATA_ENTRY_BYTES,
-  metadataBytes,
-} from '../core/index.js';
-import { type Field, many, mappedField, maybe, messageCodec, text } from '../protobuf/index.js';
+import type { CallMetadata } from '../core/index.js';
+import { METADATA_BYTES_MAX, METADATA_ENTRY_BYTES, metadataBytes } from '../core/metadata.js';
+import { mappedField } from '../protobuf/field-modifiers.js';
+import { type Field, many, maybe, messageCodec, text } from '../protobuf/index.js';
 
 interface Entry {
   readonly name: string;

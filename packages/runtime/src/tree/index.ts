@@ -3,10 +3,7 @@
 export { Cursor } from './cursor.js';
 export type { DroppedKeys } from './dropped-keys.js';
 export type { LeafFormat, TreeEntry } from './leaf-format.js';
-export { ABOVE, BELOW, compareKeys, EQUAL, EXTENDS, OwnKeys, StoredKeys } from './leaf-format.js';
 export type { Page } from './page.js';
 export type { TreeShape } from './page-editor.js';
-export { PrefixSums, type PrefixSumsOptions } from './prefix-sums.js';
 export type { TreeCommit, TreeWatch } from './tree.js';
 export { emptyTree, Tree, TreeTransaction } from './tree.js';
-export { TreeLoader } from './tree-loader.js';

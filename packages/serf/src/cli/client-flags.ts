@@ -1,4 +1,4 @@
-import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line/internal';
 
 /** The flags of every command that talks to an agent. */
 export const clientFlags: readonly FlagSpec[] = valueFlags({

@@ -1,5 +1,5 @@
-import { escapeControls, parseEndpoint } from '@konsul/runtime';
 import { type FlagValues, runProgram } from '@konsul/runtime/command-line';
+import { escapeControls, parseEndpoint } from '@konsul/runtime/internal';
 import { isSerfError, SerfError } from '../errors.js';
 import { IpcClient } from '../ipc/ipc-client.js';
 import { reasonOf } from '../ipc/reason-of.js';

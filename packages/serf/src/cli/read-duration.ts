@@ -1,4 +1,4 @@
-import { parseGoDurationMs } from '@konsul/runtime';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 
 /** Parses a duration as Go writes it. @returns milliseconds; undefined for a negative or invalid one. */
 export function readDurationMs(text: string): number | undefined {

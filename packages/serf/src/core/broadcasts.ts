@@ -1,4 +1,8 @@
-import { type Broadcast, BroadcastQueue, SMALL_CLUSTER_COUNT_MAX } from '@konsul/swim/core';
+import {
+  type Broadcast,
+  BroadcastQueue,
+  SMALL_CLUSTER_COUNT_MAX,
+} from '@konsul/swim/core/internal';
 
 /** The kinds of Serf messages that spread by gossip. Each kind has its own queue. */
 export type BroadcastKind = 'intent' | 'query' | 'event';

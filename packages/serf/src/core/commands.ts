@@ -1,4 +1,4 @@
-import { unreachable } from '@konsul/runtime/core';
+import { unreachable } from '@konsul/runtime/core/internal';
 import type { SwimOutcome } from '@konsul/swim/core';
 import type { SerfContext } from './context.js';
 import type { Departure } from './handlers/departure.js';

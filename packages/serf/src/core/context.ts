@@ -1,4 +1,4 @@
-import { DeadlineQueue, type Endpoint, invariant, type Rng } from '@konsul/runtime/core';
+import { DeadlineQueue, type Endpoint, invariant, type Rng } from '@konsul/runtime/core/internal';
 import type {
   Broadcast,
   CommandId,

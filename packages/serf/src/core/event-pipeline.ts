@@ -1,4 +1,4 @@
-import type { Deadline } from '@konsul/runtime/core';
+import type { Deadline } from '@konsul/runtime/core/internal';
 import type { SerfContext, SerfTimer } from './context.js';
 import type { MemberEvent, MemberEventType, SerfEvent, UserEvent } from './event.js';
 import type { SerfMember } from './member.js';

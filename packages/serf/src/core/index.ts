@@ -1,18 +1,7 @@
-export {
-  type CapturingPattern,
-  compileCapturingPattern,
-  compilePattern,
-  type LinearPattern,
-} from '@konsul/runtime/core';
 export type { SerfCodec, SerfDecoding, SerfRejectReason } from './codec.js';
 export type { SerfConfig } from './config.js';
-export {
-  defaultSerfConfig,
-  SERF_PROTOCOL_VERSION_MAX,
-  SERF_PROTOCOL_VERSION_MIN,
-} from './config.js';
 export type { SerfCoreOptions, SerfCoreState } from './context.js';
-export * from './coordinate.js';
+export type { Coordinate } from './coordinate.js';
 export type {
   KeyTally,
   QueryReply,
@@ -23,7 +12,6 @@ export type {
   SwimPassedEffect,
 } from './effect.js';
 export type { MemberEvent, MemberEventType, QueryEvent, SerfEvent, UserEvent } from './event.js';
-export { USER_EVENT_BYTES_MAX } from './handlers/user-events.js';
 export type {
   KeyOperation,
   KeyringSavedInput,
@@ -32,7 +20,6 @@ export type {
   SerfInput,
   SnapshotFailedInput,
 } from './input.js';
-export type { RingKey } from './key-hash.js';
 export type { KeyringAccess, KeyringFailure } from './keyring-access.js';
 export type { SerfMember, SerfMemberStatus } from './member.js';
 export type * from './messages.js';
@@ -41,4 +28,3 @@ export { SerfCore } from './serf-core.js';
 export type { RecoveredState } from './snapshot-replay.js';
 export { replaySnapshot } from './snapshot-replay.js';
 export type { SerfStats } from './stats.js';
-export * from './vivaldi.js';

@@ -1,6 +1,6 @@
 // The hash functions of the placement of keys. Members of all releases must agree on them, so they
 // never change; docs/adr/0043-keys-are-placed-by-rendezvous.md specifies them.
-import { encodeUtf8, isAscii } from '@konsul/runtime/core';
+import { encodeUtf8, isAscii } from '@konsul/runtime/core/internal';
 
 /** A key of a hash ring. A text stands for its bytes in UTF-8. */
 export type RingKey = string | Uint8Array;

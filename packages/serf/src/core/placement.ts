@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { drawOf, hashKey, type MemberSeeds, type RingKey, seedsOf } from './key-hash.js';
 
 /** Anything that can own keys. Only its name and weight decide which. */

@@ -1,4 +1,4 @@
-import { compilePattern } from '@konsul/runtime/core';
+import { compilePattern } from '@konsul/runtime/core/internal';
 import type { QueryFilter, Tags } from './messages.js';
 
 /** Largest number of filters in a query; a query with more matches no member. */

@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint } from '@konsul/runtime/core';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/core/internal';
 import type { SerfContext } from './context.js';
 import type { MemberEvent } from './event.js';
 import type { SerfMember } from './member.js';

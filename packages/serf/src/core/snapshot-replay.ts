@@ -1,4 +1,4 @@
-import { type Endpoint, parseEndpoint } from '@konsul/runtime/core';
+import { type Endpoint, parseEndpoint } from '@konsul/runtime/core/internal';
 
 /** Lamport times; 0 if unknown. */
 export interface PoolTimes {

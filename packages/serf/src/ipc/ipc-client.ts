@@ -6,8 +6,8 @@ import {
   formatEndpoint,
   type StreamTransport,
   systemClock,
-} from '@konsul/runtime';
-import { MsgpackReader } from '@konsul/swim';
+} from '@konsul/runtime/internal';
+import { MsgpackReader } from '@konsul/swim/internal';
 import { SerfError } from '../errors.js';
 import { IPC_VERSION, type IpcCommand, type IpcRequest } from './ipc-request.js';
 import type { IpcBody, IpcRecord, IpcResponseHeader } from './ipc-response.js';

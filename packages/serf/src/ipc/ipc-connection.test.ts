@@ -1,4 +1,4 @@
-import { MsgpackReader } from '@konsul/swim';
+import { MsgpackReader } from '@konsul/swim/internal';
 import { describe, expect, test } from 'vitest';
 import type { IncomingQuery } from '../incoming-query.js';
 import type { AgentEvent } from './agent-event.js';

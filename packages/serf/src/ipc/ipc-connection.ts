@@ -1,4 +1,4 @@
-import { MsgpackReader } from '@konsul/swim';
+import { MsgpackReader } from '@konsul/swim/internal';
 import type { IncomingQuery } from '../incoming-query.js';
 import type { AgentEvent } from './agent-event.js';
 import { AnswerableQueries } from './answerable-queries.js';

@@ -4,7 +4,7 @@ import {
   formatEndpoint,
   type Metrics,
   unreachable,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { OutgoingQuery } from '../serf.js';
 import type { AgentEvent } from './agent-event.js';
 import type { IpcBackend } from './ipc-backend.js';

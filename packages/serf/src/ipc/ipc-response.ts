@@ -1,4 +1,4 @@
-import type { AddressBytes, VersionRange } from '@konsul/swim';
+import type { AddressBytes, VersionRange } from '@konsul/swim/core';
 import type { Coordinate } from '../core/coordinate.js';
 import type { MemberEventType } from '../core/event.js';
 import type { SerfMember } from '../core/member.js';

@@ -7,7 +7,7 @@ import {
   type StreamTransport,
   systemClock,
   Waiters,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { IpcBackend } from './ipc-backend.js';
 import { defaultIpcLimits, type IpcLimits } from './ipc-limits.js';
 import { IpcPeer, type IpcPeerParts } from './ipc-peer.js';

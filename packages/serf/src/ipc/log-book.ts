@@ -1,4 +1,4 @@
-import { escapeControls, type LogFields, type Logger } from '@konsul/runtime';
+import { escapeControls, type LogFields, type Logger } from '@konsul/runtime/internal';
 import type { LogLevel, LogLine } from './log-level.js';
 
 /** Lines that are kept for later listeners. Source: Serf's agent. */

@@ -1,4 +1,4 @@
-import type { MsgpackReader } from '@konsul/swim';
+import type { MsgpackReader } from '@konsul/swim/internal';
 import { BYTE_MAX } from '../wire/field-bounds.js';
 import {
   bytes,

@@ -1,4 +1,4 @@
-import type { MsgpackReader } from '@konsul/swim';
+import type { MsgpackReader } from '@konsul/swim/internal';
 import { COORDINATE_DIMENSION_COUNT } from '../core/coordinate.js';
 import type { MemberEventType } from '../core/event.js';
 import { BYTE_MAX, LAMPORT_TIME_MAX, PORT_MAX } from '../wire/field-bounds.js';

@@ -1,5 +1,5 @@
-import { unreachable } from '@konsul/runtime';
-import { MsgpackWriter } from '@konsul/swim';
+import { unreachable } from '@konsul/runtime/internal';
+import { MsgpackWriter } from '@konsul/swim/internal';
 import type { Coordinate } from '../core/coordinate.js';
 import { writeList, writeMap, writeStruct, writeTags } from '../wire/msgpack-struct.js';
 import type {

@@ -1,5 +1,5 @@
-import { unreachable } from '@konsul/runtime';
-import { compilePattern, type LinearPattern } from '@konsul/runtime/core';
+import { compilePattern, type LinearPattern } from '@konsul/runtime/core/internal';
+import { unreachable } from '@konsul/runtime/internal';
 import type { SerfMember } from '../core/member.js';
 import type { Tags } from '../core/messages.js';
 import type { KeyResult, OutgoingQuery, Serf } from '../serf.js';

@@ -1,4 +1,4 @@
-import { META_BYTES_MAX } from '@konsul/swim';
+import { META_BYTES_MAX } from '@konsul/swim/internal';
 import type { SerfCodec } from '../core/codec.js';
 import type { Tags } from '../core/messages.js';
 import { SerfError } from '../errors.js';

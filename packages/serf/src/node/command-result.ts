@@ -1,4 +1,4 @@
-import { describeJoinFailures } from '@konsul/swim';
+import { describeJoinFailures } from '@konsul/swim/internal';
 import type { SerfFailureReason, SerfOutcome } from '../core/effect.js';
 import { SerfError, type SerfErrorCode } from '../errors.js';
 

@@ -1,4 +1,4 @@
-import { type EventHub, unreachable } from '@konsul/runtime';
+import { type EventHub, unreachable } from '@konsul/runtime/internal';
 import type { MemberEvent, QueryEvent, SerfEvent } from '../core/event.js';
 import type { SerfEvents } from '../events.js';
 import type { IncomingQuery } from '../incoming-query.js';

@@ -5,7 +5,7 @@ import {
   HubSource,
   hostOutputs,
   option,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { MemberEvent } from '../core/event.js';
 import type { RingKey } from '../core/key-hash.js';
 import type { SerfMember } from '../core/member.js';

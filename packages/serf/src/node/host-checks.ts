@@ -1,4 +1,4 @@
-import { type Logger, type OptionRule, option } from '@konsul/runtime';
+import { type Logger, type OptionRule, option } from '@konsul/runtime/internal';
 import type { Veto } from '@konsul/swim/core';
 import type { SerfCoreOptions } from '../core/context.js';
 import type { SerfMember } from '../core/member.js';

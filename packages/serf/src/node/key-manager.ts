@@ -1,4 +1,4 @@
-import { type GossipKey, isSwimError, readGossipKey } from '@konsul/swim';
+import { type GossipKey, isSwimError, readGossipKey } from '@konsul/swim/internal';
 import type { KeyOperation } from '../core/input.js';
 import { SerfError } from '../errors.js';
 import { KEY_OPTION_RULES, readCallOptions } from '../option-rules.js';

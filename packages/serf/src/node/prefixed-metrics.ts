@@ -1,5 +1,5 @@
 import type { Metrics } from '@konsul/runtime';
-import type { SwimMeasurement } from '@konsul/swim';
+import type { SwimMeasurement } from '@konsul/swim/core';
 
 /** Adds a prefix to the name of each metric. Each combined name is built only once. */
 export function prefixedMetrics(metrics: Metrics, prefix: string): Metrics {

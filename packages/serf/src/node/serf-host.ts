@@ -10,10 +10,10 @@ import {
   nodeDisk,
   PendingCommands,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
+import type { CommandId } from '@konsul/swim/core';
 import {
   announcedPlace,
-  type CommandId,
   createMemberlistCodec,
   createNetworkTransport,
   createRejectionLog,
@@ -22,7 +22,7 @@ import {
   labelledCodec,
   SwimIo,
   warnOfStop,
-} from '@konsul/swim';
+} from '@konsul/swim/internal';
 import { asSerf } from '../config.js';
 import type { SerfCodec } from '../core/codec.js';
 import type { SerfConfig } from '../core/config.js';

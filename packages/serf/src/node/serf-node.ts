@@ -1,3 +1,4 @@
+import { compilePattern } from '@konsul/runtime/core/internal';
 import {
   checkOptions,
   createEventHub,
@@ -7,8 +8,7 @@ import {
   hostOutputs,
   type Logger,
   systemClock,
-} from '@konsul/runtime';
-import { compilePattern } from '@konsul/runtime/core';
+} from '@konsul/runtime/internal';
 import {
   askSeeds,
   checkSeeds,
@@ -22,7 +22,7 @@ import {
   resolveEach,
   retryJoin,
   systemLookup,
-} from '@konsul/swim';
+} from '@konsul/swim/internal';
 import { asSerf, resolveConfig } from '../config.js';
 import type { SerfCodec } from '../core/codec.js';
 import type { SerfConfig } from '../core/config.js';

@@ -7,7 +7,7 @@ import {
   type Logger,
   type Metrics,
   writeFileAtomically,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { isSerfError, SerfError } from '../errors.js';
 
 export interface SnapshotFileOptions {

@@ -1,4 +1,4 @@
-import type { MsgpackReader, MsgpackWriter } from '@konsul/swim';
+import type { MsgpackReader, MsgpackWriter } from '@konsul/swim/internal';
 import type { ConflictAnswer } from '../core/messages.js';
 import { BYTE_MAX, isAddress, PORT_MAX } from './field-bounds.js';
 import { MESSAGE_TYPE } from './message-types.js';

@@ -1,4 +1,4 @@
-import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim';
+import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim/internal';
 import { COORDINATE_DIMENSION_COUNT, type Coordinate } from '../core/coordinate.js';
 
 /** The first byte of an ack's payload. */

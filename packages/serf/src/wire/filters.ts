@@ -1,4 +1,4 @@
-import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim';
+import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim/internal';
 import type { QueryFilter } from '../core/messages.js';
 
 const FILTER_NODES = 0;

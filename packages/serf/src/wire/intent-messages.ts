@@ -1,4 +1,4 @@
-import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim';
+import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim/internal';
 import type { JoinMessage, LeaveMessage } from '../core/messages.js';
 import { LAMPORT_TIME_MAX } from './field-bounds.js';
 import { MESSAGE_TYPE } from './message-types.js';

@@ -1,4 +1,4 @@
-import type { MsgpackReader, MsgpackWriter } from '@konsul/swim';
+import type { MsgpackReader, MsgpackWriter } from '@konsul/swim/internal';
 import type { KeyResponse } from '../core/messages.js';
 import { MESSAGE_TYPE } from './message-types.js';
 import { bytes, field, flag, listOrNil, struct, text } from './msgpack-struct.js';

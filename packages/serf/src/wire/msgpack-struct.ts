@@ -1,4 +1,4 @@
-import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim';
+import { MsgpackFields, type MsgpackReader, type MsgpackWriter } from '@konsul/swim/internal';
 import type { Tags } from '../core/messages.js';
 
 /** Reads one type of value. */

@@ -1,4 +1,4 @@
-import { type MsgpackReader, MsgpackWriter } from '@konsul/swim';
+import { type MsgpackReader, MsgpackWriter } from '@konsul/swim/internal';
 import type { QueryMessage, QueryResponseMessage, RelayMessage } from '../core/messages.js';
 import { QUERY_TIMEOUT_MS_MAX } from '../core/query-timeout.js';
 import { BYTE_MAX, isAddress, LAMPORT_TIME_MAX, PORT_MAX, UINT32_MAX } from './field-bounds.js';

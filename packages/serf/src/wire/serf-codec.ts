@@ -1,5 +1,5 @@
-import { unreachable } from '@konsul/runtime';
-import { MsgpackReader, MsgpackWriter } from '@konsul/swim';
+import { unreachable } from '@konsul/runtime/internal';
+import { MsgpackReader, MsgpackWriter } from '@konsul/swim/internal';
 import type { SerfCodec, SerfDecoding } from '../core/codec.js';
 import type { SerfMessage } from '../core/messages.js';
 import { readConflictAnswer, writeConflictAnswer } from './conflict-messages.js';

@@ -1,4 +1,4 @@
-import type { MsgpackReader, MsgpackWriter } from '@konsul/swim';
+import type { MsgpackReader, MsgpackWriter } from '@konsul/swim/internal';
 import type { Tags } from '../core/messages.js';
 
 /**

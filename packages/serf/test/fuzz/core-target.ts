@@ -1,23 +1,19 @@
-import { type Rng, randomBelow, seededRng } from '@konsul/runtime/core';
-import { createMemberlistCodec, Keyring, type PacketMessage } from '@konsul/swim';
+import { type Rng, randomBelow, seededRng } from '@konsul/runtime/core/internal';
+import { createMemberlistCodec, Keyring } from '@konsul/swim';
+import type { PacketMessage } from '@konsul/swim/core';
 import type { FuzzTarget } from '../../../../test/support/fuzz/campaign.js';
 import { damaged } from '../../../../test/support/fuzz/damage.js';
 import { drawn } from '../../../../test/support/fuzz/drawn.js';
 import type { SessionStep } from '../../../../test/support/fuzz/session.js';
 import { DrivenCore, sessionTarget } from '../../../../test/support/fuzz/session-target.js';
 import { originCoordinate } from '../../src/core/coordinate.js';
+import type { SerfEffect } from '../../src/core/effect.js';
+import type { SerfEvent } from '../../src/core/event.js';
+import type { SerfInput } from '../../src/core/input.js';
+import type { SerfMessage, SerfPushPullMessage } from '../../src/core/messages.js';
+import { SerfCore } from '../../src/core/serf-core.js';
 import { replaySnapshot } from '../../src/core/snapshot-replay.js';
-import {
-  createSerfCodec,
-  resolveConfig,
-  SerfCore,
-  type SerfEffect,
-  type SerfEvent,
-  type SerfInput,
-  type SerfMessage,
-  type SerfPushPullMessage,
-  type SerfStats,
-} from '../../src/index.js';
+import { createSerfCodec, resolveConfig, type SerfStats } from '../../src/index.js';
 import { adaptKeyring } from '../../src/node/keyring-adapter.js';
 import { addressOf, endpointOf } from '../support/serf-bench.js';
 import { MESSAGES } from './message-targets.js';

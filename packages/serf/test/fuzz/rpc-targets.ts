@@ -1,5 +1,5 @@
-import { type Rng, randomBelow } from '@konsul/runtime/core';
-import { MsgpackReader } from '@konsul/swim';
+import { type Rng, randomBelow } from '@konsul/runtime/core/internal';
+import { MsgpackReader } from '@konsul/swim/internal';
 import type { FuzzTarget } from '../../../../test/support/fuzz/campaign.js';
 import { damaged } from '../../../../test/support/fuzz/damage.js';
 import { type IpcAction, IpcConnection } from '../../src/ipc/ipc-connection.js';

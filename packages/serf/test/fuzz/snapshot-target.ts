@@ -1,4 +1,4 @@
-import { randomBelow } from '@konsul/runtime/core';
+import { randomBelow } from '@konsul/runtime/core/internal';
 import type { FuzzTarget } from '../../../../test/support/fuzz/campaign.js';
 import { damaged } from '../../../../test/support/fuzz/damage.js';
 import { type RecoveredState, replaySnapshot } from '../../src/core/snapshot-replay.js';

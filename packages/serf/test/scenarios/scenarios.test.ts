@@ -1,4 +1,9 @@
-import { parseDurationMs, recordScenario, type ScenarioHost, type Undo } from '@konsul/simulation';
+import {
+  parseDurationMs,
+  recordScenario,
+  type ScenarioHost,
+  type Undo,
+} from '@konsul/simulation/internal';
 import { testScenarios } from '../../../../test/support/scenario-tests.js';
 import { SerfCluster } from '../support/serf-cluster.js';
 

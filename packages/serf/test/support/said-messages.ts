@@ -1,4 +1,4 @@
-import type { QueryMessage, UserEventMessage } from '../../src/index.js';
+import type { QueryMessage, UserEventMessage } from '../../src/core/messages.js';
 import { addressOf, PORT } from './serf-bench.js';
 
 const NO_BYTES = new Uint8Array(0);

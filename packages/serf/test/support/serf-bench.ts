@@ -1,19 +1,18 @@
 import { type Endpoint, seededRng } from '@konsul/runtime';
-import { createMemberlistCodec, type PacketMessage, type SwimCodec } from '@konsul/swim';
+import { createMemberlistCodec, type SwimCodec } from '@konsul/swim';
+import type { PacketMessage } from '@konsul/swim/core';
+import type { SerfCoreOptions } from '../../src/core/context.js';
+import type { SerfEffect, SerfOutcome } from '../../src/core/effect.js';
+import type { SerfEvent } from '../../src/core/event.js';
+import type { SerfInput } from '../../src/core/input.js';
+import type { SerfMessage, SerfPushPullMessage } from '../../src/core/messages.js';
+import { SerfCore } from '../../src/core/serf-core.js';
+import type { RecoveredState } from '../../src/core/snapshot-replay.js';
 import {
   createSerfCodec,
-  type RecoveredState,
   resolveConfig,
   type SerfCodec,
   type SerfConfig,
-  SerfCore,
-  type SerfCoreOptions,
-  type SerfEffect,
-  type SerfEvent,
-  type SerfInput,
-  type SerfMessage,
-  type SerfOutcome,
-  type SerfPushPullMessage,
   type Tags,
 } from '../../src/index.js';
 

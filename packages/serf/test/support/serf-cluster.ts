@@ -1,7 +1,8 @@
 import type { Disk } from '@konsul/runtime';
 import type { ClockView, LinkOptions } from '@konsul/simulation';
 import { PORT, VirtualCluster } from '../../../../test/support/virtual-cluster.js';
-import { createSerf, type Serf, type SerfMemberStatus, type SerfOptions } from '../../src/index.js';
+import type { SerfMemberStatus } from '../../src/core/member.js';
+import { createSerf, type Serf, type SerfOptions } from '../../src/index.js';
 
 /** Microtask turns to await after each event, so that promise chains up to this length settle. */
 const TURN_COUNT = 100;

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import process from 'node:process';
-import { decodeText, suggestion, systemClock } from '@konsul/runtime';
 import { commandProcess, type FlagSpec, parseArguments } from '@konsul/runtime/command-line';
+import { decodeText, suggestion, systemClock } from '@konsul/runtime/internal';
 import { requireHappenings } from '../sim/check-happenings.js';
 import { checkProtocolOptions } from '../sim/check-protocol-options.js';
 import { type SimulationDescription, withMemberCount } from '../sim/description.js';

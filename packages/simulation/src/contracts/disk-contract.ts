@@ -6,7 +6,7 @@ import {
   contractCase,
   rejectsWith,
   settled,
-} from '@konsul/runtime/testing';
+} from '@konsul/runtime/testing/internal';
 
 /** A disk without faults, with an empty directory. */
 export interface DiskSubject extends ContractSubject {

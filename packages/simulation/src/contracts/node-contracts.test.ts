@@ -8,7 +8,7 @@ import {
   type DatagramTransport,
   nodeDisk,
   type StreamTransport,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import {
   createSilentListener,
   datagramTransportContract,

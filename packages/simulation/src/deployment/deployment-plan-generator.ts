@@ -6,7 +6,7 @@ import {
   type Rng,
   randomBelow,
   shuffle,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { DeploymentPlan, Fault, FaultType } from '../fault-plan.js';
 import { FAULT_TYPES, generateFaultPlan } from '../fault-plan-generator.js';
 import { happens } from '../network-link.js';

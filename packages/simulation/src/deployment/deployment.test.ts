@@ -1,13 +1,13 @@
 import { seededRng } from '@konsul/runtime';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { planEndMs } from '../fault-plan.js';
 import {
   applyFaultPlan,
   deploymentPlans,
   formatFaultPlan,
   generateDeploymentPlan,
   parseDeploymentPlan,
-  planEndMs,
   type ResolvingHost,
   rollOut,
   World,

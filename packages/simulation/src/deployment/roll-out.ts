@@ -1,4 +1,4 @@
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import { refuseOption, SimulationError } from '../simulation-error.js';
 import type { World } from '../world.js';
 

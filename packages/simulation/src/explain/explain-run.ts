@@ -1,5 +1,5 @@
 import process from 'node:process';
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import { writePage } from '../page/write-page.js';
 import { checkArgument, refuseOption, SimulationError } from '../simulation-error.js';
 import { World } from '../world.js';

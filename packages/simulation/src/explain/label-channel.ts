@@ -1,6 +1,6 @@
 // Receives the labels that protocols publish, from every copy of `@konsul/runtime`.
 import { type Channel, channel } from 'node:diagnostics_channel';
-import { LABEL_CHANNEL, type Label, type LabelEvent } from '@konsul/runtime';
+import { LABEL_CHANNEL, type Label, type LabelEvent } from '@konsul/runtime/internal';
 import { currentProcess } from '../node-apis/node-process.js';
 import { addBody, addLabel, addPoll, forgetBodies, passLabels, takeLabels } from './label-store.js';
 

@@ -1,5 +1,5 @@
 // Keeps the labels that protocols publish until their bytes reach the network.
-import type { Label } from '@konsul/runtime';
+import type { Label } from '@konsul/runtime/internal';
 
 /** A label without its body, which a real socket would keep in memory until it closes. */
 export interface CarriedLabel extends Omit<Label, 'body'> {

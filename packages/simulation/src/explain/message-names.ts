@@ -1,4 +1,4 @@
-import type { Label } from '@konsul/runtime';
+import type { Label } from '@konsul/runtime/internal';
 import type { CarriedLabel } from './label-store.js';
 
 /** A message of a protocol. A datagram or a segment can hold several. */

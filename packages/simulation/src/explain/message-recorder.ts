@@ -1,4 +1,4 @@
-import type { Endpoint, Label } from '@konsul/runtime';
+import type { Endpoint, Label } from '@konsul/runtime/internal';
 import type { MessageObserver } from '../network-options.js';
 import type { Trace } from '../trace.js';
 import type { VirtualClock } from '../virtual-clock.js';

@@ -1,4 +1,4 @@
-import type { Label } from '@konsul/runtime';
+import type { Label } from '@konsul/runtime/internal';
 import type { Undo } from '../network-faults.js';
 import type { Trace } from '../trace.js';
 import { LineArchive, type NumberedLine } from './line-archive.js';

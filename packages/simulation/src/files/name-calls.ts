@@ -1,5 +1,5 @@
 // The system calls that change names, with their checks in the order of Linux.
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 import { type Entry, errorNumberOf, fail, isWithin, type Place } from './entries.js';
 import type { Found } from './file-tree.js';
 import { type Path, type ProcessFiles, UMASK } from './process-files.js';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { outsideNodes } from '../node-apis/node-process.js';
 import { isFile } from '../programs/package-files.js';
 import type { NodeOptions } from '../simulated-node.js';

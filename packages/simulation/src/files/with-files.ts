@@ -1,4 +1,4 @@
-import { warnOnce } from '@konsul/runtime';
+import { warnOnce } from '@konsul/runtime/internal';
 import { currentProcess, type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import type { Call, Patches } from '../node-apis/patches.js';
 import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import process from 'node:process';
-import { realTimers } from '@konsul/runtime';
+import { realTimers } from '@konsul/runtime/internal';
 import { fakeClockOf, noteFakeClock } from './fake-clock.js';
 import type { Patches } from './patches.js';
 

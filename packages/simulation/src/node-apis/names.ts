@@ -1,7 +1,7 @@
 import dns, { type LookupAddress } from 'node:dns';
 import { isIP, isIPv6 } from 'node:net';
 import os, { type NetworkInterfaceInfo } from 'node:os';
-import { hostLookups } from '@konsul/runtime';
+import { hostLookups } from '@konsul/runtime/internal';
 import { fromIp, toIp } from './addresses.js';
 import { binding, statusOf } from './internals.js';
 import type { NodeProcess } from './node-process.js';

@@ -1,5 +1,5 @@
 import crypto from 'node:crypto';
-import { randomRatio } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
 import type { NodeProcess } from './node-process.js';
 import type { Call, Patches } from './patches.js';
 

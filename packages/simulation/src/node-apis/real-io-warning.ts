@@ -1,6 +1,6 @@
 import { syncBuiltinESMExports } from 'node:module';
 import process from 'node:process';
-import { warnOnce } from '@konsul/runtime';
+import { warnOnce } from '@konsul/runtime/internal';
 import { asynchronousFileFunctions, functionsOf } from './real-io.js';
 
 let isInstalled = false;

@@ -1,4 +1,4 @@
-import { warnOnce } from '@konsul/runtime';
+import { warnOnce } from '@konsul/runtime/internal';
 import { currentProcess, type NodeProcess } from './node-process.js';
 
 /** Warns if the running node uses something that belongs to another process. The test itself may use anything. */

@@ -1,5 +1,6 @@
 import process from 'node:process';
-import { type Rng, randomBelow, randomRatio } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
+import { type Rng, randomBelow } from '@konsul/runtime/internal';
 import { writesOf } from '../stream-sender.js';
 import { hasDefaultsOf } from '../world-defaults.js';
 import { emitReadError, type NativeStream } from './native-stream.js';

@@ -1,6 +1,6 @@
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
-import { type Cancel, timeoutSignal } from '@konsul/runtime';
+import { type Cancel, timeoutSignal } from '@konsul/runtime/internal';
 import { longStack } from './internals.js';
 import { type NodeProcess, perProcess } from './node-process.js';
 import type { Patches } from './patches.js';

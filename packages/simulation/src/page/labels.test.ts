@@ -11,7 +11,7 @@ import {
   labelPoll,
   moveLabels,
   wantsLabels,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { takeLabels } from '../explain/label-store.js';
 import { lastEventsText } from '../explain/last-events.js';

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import { messageOf } from '../explain/extend-error.js';
 import { planText } from '../explain/plan-text.js';
 import { printableLines } from '../explain/printable.js';

@@ -4,7 +4,7 @@ import { constants } from 'node:os';
 import realProcess from 'node:process';
 import { Readable } from 'node:stream';
 import util from 'node:util';
-import { realTimers } from '@konsul/runtime';
+import { realTimers } from '@konsul/runtime/internal';
 import { hasOwnFiles, refuseWithoutFiles } from '../files/process-files.js';
 import { realGlobal } from '../node-apis/internals.js';
 import { type NodeProcess, pidOf } from '../node-apis/node-process.js';

@@ -1,6 +1,6 @@
 import { Console } from 'node:console';
 import { homedir } from 'node:os';
-import { warnOnce } from '@konsul/runtime';
+import { warnOnce } from '@konsul/runtime/internal';
 import { tieToNode } from '../files/program-files.js';
 import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import { hasDefaultsOf } from '../world-defaults.js';

@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { fileURLToPath } from 'node:url';
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import { filesOf, hasOwnFiles } from '../files/process-files.js';
 import { currentProcess } from '../node-apis/node-process.js';
 import type { NodeOptions } from '../simulated-node.js';

@@ -1,6 +1,10 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
-import { barPlot, cdfPlot, createScale, heatGrid, linePlot } from './index.js';
+import { barPlot } from './bar-plot.js';
+import { cdfPlot } from './cdf-plot.js';
+import { heatGrid } from './heat-grid.js';
+import { linePlot } from './index.js';
+import { createScale } from './scale.js';
 
 const value = fc.oneof(fc.double(), fc.integer(), fc.constantFrom(0, -0, 1e-320, Number.MAX_VALUE));
 const scale = fc.constantFrom('linear' as const, 'log' as const);

@@ -1,5 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { barPlot, cdfPlot, cdfPoints, createScale, heatGrid, linePlot, quantile } from './index.js';
+import { barPlot } from './bar-plot.js';
+import { cdfPlot, cdfPoints } from './cdf-plot.js';
+import { heatGrid } from './heat-grid.js';
+import { linePlot, quantile } from './index.js';
+import { createScale } from './scale.js';
 
 const range = [0, 100] as const;
 

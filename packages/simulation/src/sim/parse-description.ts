@@ -1,4 +1,4 @@
-import { suggestion } from '@konsul/runtime';
+import { suggestion } from '@konsul/runtime/internal';
 import { nodesOf, type PlannedFault } from '../fault-plan.js';
 import { parseFaultPlan, parseLinkOptions } from '../fault-plan-text.js';
 import { resolveLink } from '../network-link.js';

@@ -1,4 +1,4 @@
-import { hasDescriptorFor } from '@konsul/runtime';
+import { hasDescriptorFor } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { runWorld } from '../../src/index.js';
 

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { setInterval as every, scheduler, setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { systemClock, timeoutSignal } from '@konsul/runtime';
+import { systemClock, timeoutSignal } from '@konsul/runtime/internal';
 import { expect, it } from 'vitest';
 import { World } from '../../src/index.js';
 import { inNode, openWorld } from './open-world.js';

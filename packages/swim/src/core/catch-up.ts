@@ -1,4 +1,4 @@
-import { type Deadline, randomRatio, TokenBucket } from '@konsul/runtime/core';
+import { type Deadline, randomRatio, TokenBucket } from '@konsul/runtime/core/internal';
 import type { SwimContext } from './context.js';
 import type { PushPull } from './push-pull.js';
 import type { SwimTimer } from './timer.js';

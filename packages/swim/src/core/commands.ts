@@ -1,4 +1,4 @@
-import type { Deadline, Endpoint } from '@konsul/runtime/core';
+import type { Deadline, Endpoint } from '@konsul/runtime/core/internal';
 import { applyAlive } from './alive-rule.js';
 import {
   META_BYTES_MAX,

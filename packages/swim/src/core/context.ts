@@ -1,4 +1,4 @@
-import { DeadlineQueue, type Endpoint, type Rng } from '@konsul/runtime/core';
+import { DeadlineQueue, type Endpoint, type Rng } from '@konsul/runtime/core/internal';
 import { AddressFilter } from './address-filter.js';
 import { BroadcastQueue } from './broadcast-queue.js';
 import type { SwimCodec } from './codec.js';

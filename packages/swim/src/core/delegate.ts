@@ -32,7 +32,7 @@ export interface SwimDelegate {
   onMemberEvent?(event: MemberEvent): void;
   /**
    * A user message arrived. The bytes belong to the delegate. `sender` represents the member at that address,
-   * if it is known; see {@link Broadcast.heardFrom}.
+   * if it is known; see `heardFrom` of a `Broadcast`.
    */
   onUserMessage?(payload: Uint8Array, from: Endpoint, sender?: object): void;
   /** The state to send in an exchange. */

@@ -1,4 +1,4 @@
-import { type Deadline, randomRatio, TokenBucket } from '@konsul/runtime/core';
+import { type Deadline, randomRatio, TokenBucket } from '@konsul/runtime/core/internal';
 import { accusationOf } from './accusation.js';
 import { nextBeatMs } from './beat.js';
 import type { BroadcastQueue } from './broadcast-queue.js';

@@ -1,4 +1,4 @@
-import { DeadlineQueue } from '@konsul/runtime/core';
+import { DeadlineQueue } from '@konsul/runtime/core/internal';
 import { expect, test } from 'vitest';
 import { HeldTimers } from './held-timers.js';
 import type { SwimTimer } from './timer.js';

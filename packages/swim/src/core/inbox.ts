@@ -1,4 +1,4 @@
-import { type Endpoint, unreachable } from '@konsul/runtime/core';
+import { type Endpoint, unreachable } from '@konsul/runtime/core/internal';
 import { applyAlive } from './alive-rule.js';
 import type { SwimContext } from './context.js';
 import { applyDead } from './dead-rule.js';

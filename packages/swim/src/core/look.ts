@@ -1,4 +1,4 @@
-import type { Deadline } from '@konsul/runtime/core';
+import type { Deadline } from '@konsul/runtime/core/internal';
 import { accusationOf } from './accusation.js';
 import type { SwimContext } from './context.js';
 import type { StreamId } from './input.js';

@@ -1,4 +1,4 @@
-import { utf8Length } from '@konsul/runtime/core';
+import { utf8Length } from '@konsul/runtime/core/internal';
 import type { AddressBytes, VersionVector, WireMemberState } from './messages.js';
 
 /** Our belief about the state of a member. */
@@ -17,7 +17,7 @@ export interface Member {
   /** The port for datagrams and for streams. */
   readonly port: number;
   /**
-   * Metadata set by the host or by the protocol on top of SWIM, at most {@link META_BYTES_MAX}
+   * Metadata set by the host or by the protocol on top of SWIM, at most 512
    * bytes.
    */
   readonly meta: Uint8Array;

@@ -5,7 +5,7 @@ import {
   type Rng,
   randomBelow,
   shuffle,
-} from '@konsul/runtime/core';
+} from '@konsul/runtime/core/internal';
 import { formatAddress, isSameBytes } from './address.js';
 import { isLive, type Member, type MemberState } from './member.js';
 import type { AddressBytes, VersionVector } from './messages.js';

@@ -1,4 +1,4 @@
-import { type Deadline, randomRatio } from '@konsul/runtime/core';
+import { type Deadline, randomRatio } from '@konsul/runtime/core/internal';
 import { nextBeatMs } from './beat.js';
 import type { SwimContext } from './context.js';
 import { askHelpers, type Look, looksOf, newLook, pingOf, pingTarget } from './look.js';

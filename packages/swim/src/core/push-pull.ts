@@ -1,4 +1,4 @@
-import { type Deadline, type Endpoint, randomRatio, shuffle } from '@konsul/runtime/core';
+import { type Deadline, type Endpoint, randomRatio, shuffle } from '@konsul/runtime/core/internal';
 import { formatAddress } from './address.js';
 import { applyAlive, isOldNews, noteAccusedNamesake } from './alive-rule.js';
 import { DEFAULT_RECONNECT_TIMEOUT_MS } from './config.js';

@@ -1,4 +1,4 @@
-import type { Deadline, Endpoint } from '@konsul/runtime/core';
+import type { Deadline, Endpoint } from '@konsul/runtime/core/internal';
 import { accusationOf, answerProbe } from './accusation.js';
 import { formatAddress, isAddress } from './address.js';
 import type { SwimContext } from './context.js';

@@ -1,4 +1,4 @@
-import type { Deadline, Endpoint } from '@konsul/runtime/core';
+import type { Deadline, Endpoint } from '@konsul/runtime/core/internal';
 import type { StreamDecoder, StreamDecoding, StreamSide } from './codec.js';
 import type { SwimContext } from './context.js';
 import type { StreamId } from './input.js';

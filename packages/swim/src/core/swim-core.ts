@@ -1,5 +1,5 @@
-import type { Deadline, Endpoint, ProtocolCore } from '@konsul/runtime/core';
-import { SHARED_WAKE_LATE_MS_MAX, unreachable } from '@konsul/runtime/core';
+import type { Deadline, Endpoint, ProtocolCore } from '@konsul/runtime/core/internal';
+import { SHARED_WAKE_LATE_MS_MAX, unreachable } from '@konsul/runtime/core/internal';
 import { CatchUp } from './catch-up.js';
 import { Commands } from './commands.js';
 import type { SwimConfig } from './config.js';

@@ -1,4 +1,4 @@
-import { type Endpoint, hostLookups, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, hostLookups, parseEndpoint } from '@konsul/runtime/internal';
 import { isOfOneMachine, parseAddress } from '../core/address.js';
 import type { JoinFailure } from '../core/effect.js';
 import type { AddressBytes } from '../core/messages.js';

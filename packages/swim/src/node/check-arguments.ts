@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { META_BYTES_MAX } from '../core/config.js';
 import { SwimError } from '../errors.js';
 

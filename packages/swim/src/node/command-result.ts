@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import type { JoinFailure, SwimFailureReason, SwimOutcome } from '../core/effect.js';
 import { isSwimError, SwimError, type SwimErrorCode } from '../errors.js';
 

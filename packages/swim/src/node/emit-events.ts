@@ -1,4 +1,4 @@
-import { type EventHub, unreachable } from '@konsul/runtime';
+import { type EventHub, unreachable } from '@konsul/runtime/internal';
 import type { MemberEvent, SwimEvent } from '../core/event.js';
 import type { SwimEvents } from '../events.js';
 

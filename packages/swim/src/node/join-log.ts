@@ -1,4 +1,10 @@
-import { type Clock, type Endpoint, FaultLog, formatEndpoint, type Logger } from '@konsul/runtime';
+import {
+  type Clock,
+  type Endpoint,
+  FaultLog,
+  formatEndpoint,
+  type Logger,
+} from '@konsul/runtime/internal';
 import type { JoinFailure } from '../core/effect.js';
 import { hintAt } from './command-result.js';
 

@@ -1,4 +1,4 @@
-import { type Label, labelMessage, wantsLabels } from '@konsul/runtime';
+import { type Label, labelMessage, wantsLabels } from '@konsul/runtime/internal';
 import type { SwimCodec } from '../core/codec.js';
 import type { PacketMessage, StreamMessage } from '../core/messages.js';
 

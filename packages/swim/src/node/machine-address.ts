@@ -1,4 +1,4 @@
-import { machineAddresses } from '@konsul/runtime';
+import { machineAddresses } from '@konsul/runtime/internal';
 import { AddressFilter } from '../core/address-filter.js';
 
 /** Source: RFC 1918, RFC 6598 and RFC 4193. */

@@ -9,7 +9,7 @@ import {
   type OptionRules,
   option,
   type StreamTransport,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { refuseOption } from '../errors.js';
 import { disposableTransport, type SwimTransport } from '../transport.js';
 import { listeningHost } from './machine-address.js';

@@ -1,4 +1,4 @@
-import { type Clock, FaultLog, formatEndpoint, type Logger } from '@konsul/runtime';
+import { type Clock, FaultLog, formatEndpoint, type Logger } from '@konsul/runtime/internal';
 import type { PeerFaultKind, SwimEffect } from '../core/effect.js';
 import { RecurringFaults } from './recurring-faults.js';
 

@@ -1,5 +1,5 @@
 import type { Clock, LogFields, Logger } from '@konsul/runtime';
-import { TokenBucket } from '@konsul/runtime/core';
+import { TokenBucket } from '@konsul/runtime/core/internal';
 
 /** Longer than the pauses between a peer's attempts to join or to reconnect. */
 const QUIET_MS = 300_000;

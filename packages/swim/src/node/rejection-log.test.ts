@@ -1,5 +1,5 @@
 import { silentLogger } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
 import { createRejectionLog } from './rejection-log.js';
 

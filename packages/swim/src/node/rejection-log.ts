@@ -1,4 +1,4 @@
-import { type Clock, type Endpoint, formatEndpoint, type Logger } from '@konsul/runtime';
+import { type Clock, type Endpoint, formatEndpoint, type Logger } from '@konsul/runtime/internal';
 import { hintAt } from './command-result.js';
 import { RecurringFaults } from './recurring-faults.js';
 

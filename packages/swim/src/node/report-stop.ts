@@ -1,4 +1,4 @@
-import { type Logger, warnOnce } from '@konsul/runtime';
+import { type Logger, warnOnce } from '@konsul/runtime/internal';
 
 /**
  * Makes a member's stop for a fault visible in a program that has given no logger, as a warning of

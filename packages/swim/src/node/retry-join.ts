@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, type Endpoint, type Rng } from '@konsul/runtime';
+import { backoffMs, type Clock, type Endpoint, type Rng } from '@konsul/runtime/internal';
 
 /**
  * The longest first pause between attempts to join. It is short because members that are started

@@ -1,5 +1,5 @@
 import { seededRng, silentLogger } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
 import { createNetworkTransport, createSwim, Keyring, type SwimOptions } from '../index.js';
 import { askSeeds } from './seeds.js';

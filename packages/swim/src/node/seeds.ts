@@ -1,3 +1,4 @@
+import { randomBetween, randomRatio, shuffle } from '@konsul/runtime/core/internal';
 import {
   backoffMs,
   type Cancel,
@@ -8,8 +9,7 @@ import {
   type OptionRule,
   option,
   type Rng,
-} from '@konsul/runtime';
-import { randomBetween, randomRatio, shuffle } from '@konsul/runtime/core';
+} from '@konsul/runtime/internal';
 import { formatAddress, parseAddress } from '../core/address.js';
 import type { JoinFailure } from '../core/effect.js';
 import { isSwimError, refuseOption } from '../errors.js';

@@ -8,7 +8,7 @@ import {
   type Metrics,
   silentLogger,
   silentMetrics,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { SwimEffect } from '../core/effect.js';
 import type { StreamId, StreamOpenFailure, SwimWorldInput } from '../core/input.js';
 import { SwimError } from '../errors.js';

@@ -12,7 +12,7 @@ import {
   PendingCommands,
   type Rng,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { resolveConfig } from '../config.js';
 import type { SwimConfig } from '../core/config.js';
 import type { JoinFailure, SwimEffect } from '../core/effect.js';

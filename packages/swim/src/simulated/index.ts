@@ -2,6 +2,5 @@ export type {
   ConfiguredEnvironment,
   SimulatedSwimEnvironment,
   SimulatedSwimMember,
-  SimulatedSwimOptions,
 } from './simulated-swim.js';
-export { protocol, startSimulatedSwim } from './simulated-swim.js';
+export { protocol } from './simulated-swim.js';

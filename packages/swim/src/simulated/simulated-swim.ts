@@ -6,7 +6,7 @@ import {
   type Rng,
   type StreamTransport,
   unknownOption,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { resolveConfig, type SwimConfigInput } from '../config.js';
 import { parseAddress } from '../core/address.js';
 import { lanConfig } from '../core/config.js';

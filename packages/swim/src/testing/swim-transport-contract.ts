@@ -10,7 +10,7 @@ import {
   settled,
   streamExchangeContract,
   streamSilenceContract,
-} from '@konsul/runtime/testing';
+} from '@konsul/runtime/testing/internal';
 import type { SwimTransport } from '../transport.js';
 
 /** Creates transports on a network that loses nothing. */

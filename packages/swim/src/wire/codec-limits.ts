@@ -1,4 +1,4 @@
-import { unknownOption } from '@konsul/runtime';
+import { unknownOption } from '@konsul/runtime/internal';
 import { refuseOption, SwimError } from '../errors.js';
 
 const MEBIBYTE = 1024 * 1024;

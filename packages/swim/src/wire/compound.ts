@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { MESSAGE_TYPE } from './message-types.js';
 
 /** Most parts of one compound message. */

@@ -5,7 +5,7 @@ import {
   type OptionRule,
   type OptionRules,
   option,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type {
   EncodePacketOptions,
   EncodeStreamOptions,

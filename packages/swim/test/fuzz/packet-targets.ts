@@ -1,4 +1,4 @@
-import { type Rng, randomBelow } from '@konsul/runtime/core';
+import { type Rng, randomBelow } from '@konsul/runtime/core/internal';
 import type { Examination, FuzzTarget } from '../../../../test/support/fuzz/campaign.js';
 import { damaged } from '../../../../test/support/fuzz/damage.js';
 import { drawn } from '../../../../test/support/fuzz/drawn.js';

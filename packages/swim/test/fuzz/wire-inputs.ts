@@ -1,4 +1,4 @@
-import { type Rng, randomBelow, seededRng } from '@konsul/runtime/core';
+import { type Rng, randomBelow, seededRng } from '@konsul/runtime/core/internal';
 import { damaged } from '../../../../test/support/fuzz/damage.js';
 import { drawn } from '../../../../test/support/fuzz/drawn.js';
 import type { SwimCodec } from '../../src/core/codec.js';

@@ -1,6 +1,11 @@
-import { parseDurationMs, recordScenario, type ScenarioHost, type Undo } from '@konsul/simulation';
+import {
+  parseDurationMs,
+  recordScenario,
+  type ScenarioHost,
+  type Undo,
+} from '@konsul/simulation/internal';
 import { testScenarios } from '../../../../test/support/scenario-tests.js';
-import type { SwimEvent } from '../../src/index.js';
+import type { SwimEvent } from '../../src/core/event.js';
 import { SimCluster } from '../support/sim-cluster.js';
 
 function describeEvent(event: SwimEvent): string {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type SwimConfig, wanConfig } from '../../src/index.js';
+import { wanConfig } from '../../src/core/config.js';
+import type { SwimConfig } from '../../src/index.js';
 import { SimCluster } from '../support/sim-cluster.js';
 
 /**

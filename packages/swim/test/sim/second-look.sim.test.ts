@@ -1,4 +1,5 @@
-import { type Rng, randomBelow, randomRatio, seededRng } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
+import { type Rng, randomBelow, seededRng } from '@konsul/runtime/internal';
 import type { LinkOptions } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import { SimCluster } from '../support/sim-cluster.js';

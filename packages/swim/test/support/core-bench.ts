@@ -1,21 +1,23 @@
 import { type Endpoint, seededRng } from '@konsul/runtime';
+import { lanConfig } from '../../src/core/config.js';
+import type { SwimEffect } from '../../src/core/effect.js';
+import type { SwimEvent } from '../../src/core/event.js';
+import type { SwimInput } from '../../src/core/input.js';
+import type { MemberState } from '../../src/core/member.js';
+import type {
+  AliveMessage,
+  DeadMessage,
+  NodeStateRecord,
+  PacketMessage,
+  StreamMessage,
+  SuspectMessage,
+} from '../../src/core/messages.js';
+import { SwimCore } from '../../src/core/swim-core.js';
 import {
-  type AliveMessage,
   createMemberlistCodec,
-  type DeadMessage,
-  lanConfig,
-  type MemberState,
-  type NodeStateRecord,
-  type PacketMessage,
-  type StreamMessage,
-  type SuspectMessage,
   type SwimCodec,
   type SwimConfig,
-  SwimCore,
   type SwimDelegate,
-  type SwimEffect,
-  type SwimEvent,
-  type SwimInput,
 } from '../../src/index.js';
 
 const VERSIONS = Uint8Array.of(1, 5, 2, 0, 0, 0);

@@ -1,21 +1,20 @@
 import { Driver } from '@konsul/runtime';
 import type { ClockView, LinkOptions } from '@konsul/simulation';
 import { PORT, VirtualCluster } from '../../../../test/support/virtual-cluster.js';
+import { parseAddress } from '../../src/core/address.js';
+import { lanConfig } from '../../src/core/config.js';
+import type { SwimEffect, SwimOutcome } from '../../src/core/effect.js';
+import type { SwimEvent } from '../../src/core/event.js';
+import type { SwimInput } from '../../src/core/input.js';
+import type { MemberState } from '../../src/core/member.js';
+import { SwimCore } from '../../src/core/swim-core.js';
 import {
   createMemberlistCodec,
   type Keyring,
-  lanConfig,
-  type MemberState,
-  parseAddress,
   type SwimConfig,
-  SwimCore,
   type SwimDelegate,
-  type SwimEffect,
-  type SwimEvent,
-  type SwimInput,
-  SwimIo,
-  type SwimOutcome,
 } from '../../src/index.js';
+import { SwimIo } from '../../src/node/swim-io.js';
 
 export interface SimClusterOptions {
   readonly seed: number;

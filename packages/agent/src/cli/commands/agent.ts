@@ -1,4 +1,9 @@
-import { booleanFlags, type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import {
+  booleanFlags,
+  type FlagSpec,
+  listFlags,
+  valueFlags,
+} from '@konsul/runtime/command-line/internal';
 import { agentFlags } from '../../config/agent-flags.js';
 import type { ConfigSources } from '../../config/load-config.js';
 import { refuseMore } from '../attempt.js';

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { parseGoDurationMs } from '@konsul/runtime';
-import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line/internal';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { AgentError } from '../../errors.js';
 import { writeTar } from '../../features/operations/snapshots/tar.js';
 import { PROFILE_HINT } from '../../surfaces/profile-hint.js';

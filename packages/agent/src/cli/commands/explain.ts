@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../errors.js';
 import { type CauseName, causeTable, causeText } from '../../features/operations/explain/causes.js';
 import { type Outcome, stateOf } from '../../features/operations/explain/verdict.js';

@@ -1,8 +1,8 @@
 import type * as api from '@konsul/client/api';
-import { Gateway, ownDatacenterOf } from '@konsul/mesh';
-import type { Place } from '@konsul/mesh/core';
-import { formatEndpoint } from '@konsul/runtime';
-import { valueFlags } from '@konsul/runtime/command-line';
+import type { Place } from '@konsul/mesh/core/internal';
+import { Gateway, ownDatacenterOf } from '@konsul/mesh/internal';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import { GATEWAY_PORT, parseGateways } from '../../config/gateway-addresses.js';
 import { AgentError } from '../../errors.js';
 import { MESH_GATEWAY } from '../../features/data/gateways/registered-gateways.js';

@@ -1,4 +1,4 @@
-import { booleanFlags } from '@konsul/runtime/command-line';
+import { booleanFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../errors.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';

@@ -1,4 +1,4 @@
-import { randomKey } from '@konsul/runtime/command-line';
+import { randomKey } from '@konsul/runtime/command-line/internal';
 import { refuseMore } from '../attempt.js';
 import type { CliCommand } from '../command.js';
 

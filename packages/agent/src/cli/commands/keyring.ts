@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import type { CallOptions } from '@konsul/client/fetch';
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../errors.js';
 import { attempt, refuseMore, unchecked } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';

@@ -1,10 +1,10 @@
-import { parseGoDurationMs } from '@konsul/runtime';
 import {
   booleanFlags,
   type FlagValues,
   type ProcessSignal,
   valueFlags,
-} from '@konsul/runtime/command-line';
+} from '@konsul/runtime/command-line/internal';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { AgentError } from '../../errors.js';
 import { inShell } from '../../outgoing/shell.js';
 import { attempt } from '../attempt.js';

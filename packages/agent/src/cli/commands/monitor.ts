@@ -1,4 +1,4 @@
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';

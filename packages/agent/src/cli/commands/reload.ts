@@ -1,4 +1,4 @@
-import { booleanFlags } from '@konsul/runtime/command-line';
+import { booleanFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../errors.js';
 import { apiErrorOf, attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';

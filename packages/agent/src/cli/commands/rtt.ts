@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags } from '@konsul/runtime/command-line';
+import { booleanFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../errors.js';
 import type { NetworkPosition } from '../../features/data/catalog/coordinates.js';
 import { estimateRttSeconds } from '../../features/data/catalog/coordinates.js';

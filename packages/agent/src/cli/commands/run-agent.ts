@@ -1,5 +1,5 @@
-import { isNoSpace } from '@konsul/runtime';
 import type { ProcessSignal } from '@konsul/runtime/command-line';
+import { isNoSpace } from '@konsul/runtime/internal';
 import { loadAgentConfig } from '../../agent/load-agent-config.js';
 import type { AgentConfig } from '../../config/agent-config.js';
 import type { ConfigSources } from '../../config/load-config.js';

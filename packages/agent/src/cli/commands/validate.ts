@@ -1,4 +1,4 @@
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { loadAgentConfig } from '../../agent/load-agent-config.js';
 import { foreignSecurity } from '../../config/foreign-security.js';
 import { AgentError } from '../../errors.js';

@@ -1,5 +1,5 @@
 import { versions } from 'node:process';
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
 import { VERSION } from '../../version.js';
 import { refuseMore } from '../attempt.js';
 import type { CliCommand } from '../command.js';

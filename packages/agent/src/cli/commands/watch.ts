@@ -1,4 +1,4 @@
-import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line/internal';
 import { type WatchSubject, watchProblem } from '../../config/watch-subject.js';
 import { AgentError } from '../../errors.js';
 import { inShell } from '../../outgoing/shell.js';

@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { totalmem } from 'node:os';
-import { containerLimitBytes } from '@konsul/runtime';
+import { containerLimitBytes } from '@konsul/runtime/internal';
 import { planServerHeap, type ServerHeapPlan } from './server-heap-plan.js';
 import { heapLimitBytes } from './v8-heap.js';
 

@@ -1,5 +1,5 @@
 import { createSerfCodec } from '@konsul/serf';
-import { META_BYTES_MAX } from '@konsul/swim';
+import { META_BYTES_MAX } from '@konsul/swim/internal';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { encodeSettingsTag } from '../../config/agreed-settings.js';
 import { isEnrolling } from '../../config/own-tokens.js';

@@ -1,4 +1,4 @@
-import { META_BYTES_MAX } from '@konsul/swim';
+import { META_BYTES_MAX } from '@konsul/swim/internal';
 import type { AgentConfig } from '../../config/agent-config.js';
 import type { Findings } from '../../config/findings.js';
 import { lanTags, tagBytes, wideTags } from './agent-tags.js';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { formatEndpoint, type Logger } from '@konsul/runtime';
+import { formatEndpoint, type Logger } from '@konsul/runtime/internal';
 import { decodeServerTags } from './member-tags.js';
 import type { MemberRefusal } from './merge-rule.js';
 import type { PoolMember } from './pool-member.js';

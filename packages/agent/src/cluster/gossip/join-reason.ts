@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime/internal';
 import { isSerfError } from '@konsul/serf';
 import { GATEWAY_PORT } from '../../config/gateway-addresses.js';
 

@@ -1,4 +1,4 @@
-import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime/internal';
 import { parseGateways } from '../../config/gateway-addresses.js';
 
 /** The facts that a server announces in its gossip tags. The tags' names are Consul's. */

@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import { consulVersionOf, decodeServerTags, POOL_TAG, segmentEndpoint } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 

@@ -1,4 +1,4 @@
-import { type Cancel, formatEndpoint } from '@konsul/runtime';
+import { type Cancel, formatEndpoint } from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import type { AgentContext } from '../agent-context.js';
 import {

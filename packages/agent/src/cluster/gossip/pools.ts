@@ -1,6 +1,6 @@
 import { type AreaTransportOptions, createAreaTransport } from '@konsul/area-transport';
 import { attachPool, type FederationRouter, type RouterServer } from '@konsul/federation-router';
-import { formatEndpoint, type MetricLabels } from '@konsul/runtime';
+import { formatEndpoint, type MetricLabels } from '@konsul/runtime/internal';
 import type { Serf, SerfMember, SerfOptions } from '@konsul/serf';
 import type { AgentConfig, SegmentConfig } from '../../config/agent-config.js';
 import { listenHost } from '../../kit/open-listener.js';

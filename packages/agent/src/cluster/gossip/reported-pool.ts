@@ -7,7 +7,7 @@ import {
   type Metrics,
   type Network,
   type OccasionalLog,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { createSerf, type Serf, type SerfMember, type SerfOptions, type Veto } from '@konsul/serf';
 
 export interface PoolReporting {

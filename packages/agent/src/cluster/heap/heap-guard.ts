@@ -1,5 +1,5 @@
 import { type ConnectionPool, isRpcError, type RpcHandler } from '@konsul/rpc';
-import { type Cancel, parseEndpoint } from '@konsul/runtime';
+import { type Cancel, parseEndpoint } from '@konsul/runtime/internal';
 import { dialsWithTls } from '../../config/tls-material.js';
 import type { HostHeap } from '../../host.js';
 import { leaderOverloaded, RequestError } from '../../request/request-error.js';

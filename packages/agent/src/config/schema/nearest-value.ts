@@ -1,4 +1,4 @@
-import { parseGoDurationMs } from '@konsul/runtime';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { durationOf, type SettingNotes } from '../setting-fields.js';
 import { shortDuration } from './short-duration.js';
 

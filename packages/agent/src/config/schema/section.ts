@@ -1,4 +1,4 @@
-import { suggestion } from '@konsul/runtime';
+import { suggestion } from '@konsul/runtime/internal';
 import { z } from 'zod';
 import { type Key, KeyList, type KeyNotes } from './key-list.js';
 import { mergeBlocks, type ValueKind } from './values.js';

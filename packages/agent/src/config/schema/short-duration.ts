@@ -1,4 +1,4 @@
-import { formatGoDuration } from '@konsul/runtime/core';
+import { formatGoDuration } from '@konsul/runtime/core/internal';
 
 /** A duration in the form that people write: `10m` for `10m0s`. */
 export function shortDuration(durationMs: number): string {

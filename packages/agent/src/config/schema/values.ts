@@ -1,4 +1,4 @@
-import { parseGoDurationMs } from '@konsul/runtime';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { z } from 'zod';
 import type { ValueKind } from './key-list.js';
 import { isPlainObject } from './plain-object.js';

@@ -1,4 +1,4 @@
-import { decodeText } from '@konsul/runtime';
+import { decodeText } from '@konsul/runtime/internal';
 import type { ConfigHost } from '../config-host.js';
 
 /** A machine with two interfaces and the files in `files`. */

@@ -1,4 +1,4 @@
-import { compilePattern } from '@konsul/serf/core';
+import { compilePattern } from '@konsul/runtime/core/internal';
 import { FilterSyntaxError } from './filter-lexer.js';
 import { type FilterNode, type FilterOperator, parseFilter } from './filter-parser.js';
 import type { FilterField } from './filter-schema.js';

@@ -1,4 +1,4 @@
-import type { TurnSource } from '@konsul/runtime';
+import type { TurnSource } from '@konsul/runtime/internal';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import { forgoRest, type ListParts } from '../../request/long-answer.js';
 import type { ReadAnswer } from '../../request/requester.js';

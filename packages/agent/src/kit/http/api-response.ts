@@ -1,4 +1,4 @@
-import type { CancelSignal, TurnQueue } from '@konsul/runtime';
+import type { CancelSignal, TurnQueue } from '@konsul/runtime/internal';
 import { ListParts } from '../../request/long-answer.js';
 import { PART_WEIGHT_MAX } from '../../request/weight.js';
 import type { Filtered } from '../../store/filtered.js';

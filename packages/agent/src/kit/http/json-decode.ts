@@ -1,5 +1,5 @@
-import { decodeText, parseGoDuration } from '@konsul/runtime';
-import { jsonMistakeOffset, placeInText } from '@konsul/runtime/core';
+import { jsonMistakeOffset, placeInText } from '@konsul/runtime/core/internal';
+import { decodeText, parseGoDuration } from '@konsul/runtime/internal';
 import { HttpError } from './http-error.js';
 
 /** The search for a syntax error parses its text many times, so it covers only the beginning of a body. */

@@ -1,4 +1,4 @@
-import { parseGoDurationMs } from '@konsul/runtime';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import type { AgentConfig } from '../../config/agent-config.js';
 import type { Consistency, ReadOptions } from '../../request/requester.js';
 import type { ApiRequest } from './api-request.js';

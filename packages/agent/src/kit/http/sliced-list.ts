@@ -1,4 +1,4 @@
-import type { CancelSignal, TurnSource } from '@konsul/runtime';
+import type { CancelSignal, TurnSource } from '@konsul/runtime/internal';
 import { ListParts } from '../../request/long-answer.js';
 import { cancelled } from '../../request/request-error.js';
 import { PART_WEIGHT_MAX } from '../../request/weight.js';

@@ -1,4 +1,5 @@
-import { backoffMs, type Cancel, type Clock, type Rng, randomRatio } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
+import { backoffMs, type Cancel, type Clock, type Rng } from '@konsul/runtime/internal';
 import { catalogNodeServices } from '../../features/data/catalog/endpoints.js';
 import type { CheckDefinition } from '../../features/data/catalog/model.js';
 import { healthNodeChecks } from '../../features/data/health/endpoints.js';

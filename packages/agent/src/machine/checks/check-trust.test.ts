@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { silentLogger } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { createAuthority } from '../../../../../test/support/certificate-authority.js';
 import { loadConfig } from '../../config/load-config.js';

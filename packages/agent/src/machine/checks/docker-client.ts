@@ -4,7 +4,7 @@ import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { type RequestOptions, request as requestHttps } from 'node:https';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { lookUpHost } from '@konsul/runtime';
+import { lookUpHost } from '@konsul/runtime/internal';
 
 const DEFAULT_HOST = 'unix:///var/run/docker.sock';
 

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
-import { systemReason } from '@konsul/runtime';
+import { systemReason } from '@konsul/runtime/internal';
 import { OutputTail } from '../../outgoing/program-output.js';
 import { type Probe, programOutput, programStatus } from '../../probes/probe.js';
 import { callDocker, type DockerCall, dockerEndpoint } from './docker-client.js';

@@ -1,5 +1,5 @@
 import { createSocket } from 'node:dgram';
-import { type Endpoint, formatEndpoint, hostLookups } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, hostLookups } from '@konsul/runtime/internal';
 import type { Probe } from '../../probes/probe.js';
 
 /** The datagram to send. Any content would do. */

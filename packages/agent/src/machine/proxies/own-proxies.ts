@@ -1,4 +1,4 @@
-import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core';
+import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core/internal';
 import type { Clock, Logger } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { isRunning } from '../../features/data/catalog/local-services.js';

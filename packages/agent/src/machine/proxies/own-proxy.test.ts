@@ -1,5 +1,5 @@
-import type { ProxyPlan } from '@konsul/mesh/core';
-import { ManualClock } from '@konsul/runtime/testing';
+import type { ProxyPlan } from '@konsul/mesh/core/internal';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { describe, expect, test } from 'vitest';
 import { OwnProxy, type ProxyOutcome } from './own-proxy.js';
 

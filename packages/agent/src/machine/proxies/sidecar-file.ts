@@ -1,4 +1,4 @@
-import { isNoSpace, type Logger } from '@konsul/runtime';
+import { isNoSpace, type Logger } from '@konsul/runtime/internal';
 import type { DataDirectory } from '../../config/data-directory.js';
 import { FileWriter } from '../../config/file-writer.js';
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Cancel, type Clock, type Logger, within } from '@konsul/runtime';
+import { type Cancel, type Clock, type Logger, within } from '@konsul/runtime/internal';
 import type { DataDirectory } from '../../config/data-directory.js';
 import { isRunning } from '../../features/data/catalog/local-services.js';
 import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';

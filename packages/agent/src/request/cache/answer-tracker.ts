@@ -1,4 +1,4 @@
-import { turnsOf } from '@konsul/runtime';
+import { turnsOf } from '@konsul/runtime/internal';
 import type { Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';
 import { type WaitingWorld, waitForFire } from '../local-read.js';

@@ -1,5 +1,5 @@
 // The test plays the other datacenter, so it decides the order in which answers arrive.
-import { Cancellation, seededRng, TurnQueue } from '@konsul/runtime';
+import { Cancellation, seededRng, TurnQueue } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { type HeldCall, held, outcomeOf, pass } from '../../../../../test/support/steps.js';

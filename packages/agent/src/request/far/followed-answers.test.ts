@@ -1,4 +1,4 @@
-import { seededRng, TurnQueue } from '@konsul/runtime';
+import { seededRng, TurnQueue } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { Answer } from '../answer.js';

@@ -1,4 +1,4 @@
-import type { Clock, Rng, TurnSource } from '@konsul/runtime';
+import type { Clock, Rng, TurnSource } from '@konsul/runtime/internal';
 import { Answer } from '../answer.js';
 import { AnswerCache, type Cacheable } from '../cache/answer-cache.js';
 import { answerChanges, FOLLOWED_REQUEST_BYTES_MAX } from '../cache/changes-endpoint.js';

@@ -1,4 +1,4 @@
-import { TurnQueue } from '@konsul/runtime';
+import { TurnQueue } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { Answer, DECODED_SIZE_FACTOR } from '../answer.js';
 import type { Endpoint } from '../endpoint.js';

@@ -1,4 +1,4 @@
-import type { TurnSource } from '@konsul/runtime';
+import type { TurnSource } from '@konsul/runtime/internal';
 import { concatenate } from '../../store/snapshot.js';
 import { Answer, DECODED_SIZE_FACTOR } from '../answer.js';
 import type { Endpoint } from '../endpoint.js';

@@ -1,4 +1,4 @@
-import { Cancellation, type Clock, type Rng, type TurnSource } from '@konsul/runtime';
+import { Cancellation, type Clock, type Rng, type TurnSource } from '@konsul/runtime/internal';
 import type { Answer } from '../answer.js';
 import type { Call } from '../call.js';
 import type { ReuseRules, Send } from '../datacenter-rules.js';

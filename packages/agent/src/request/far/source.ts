@@ -1,4 +1,4 @@
-import { type Cancel, Cancellation, type Clock, type Rng } from '@konsul/runtime';
+import { type Cancel, Cancellation, type Clock, type Rng } from '@konsul/runtime/internal';
 import type { Answer } from '../answer.js';
 import type { Validity } from '../cache/cache-validator.js';
 import {

@@ -1,5 +1,5 @@
 import { fc, test } from '@fast-check/vitest';
-import { TurnQueue } from '@konsul/runtime';
+import { TurnQueue } from '@konsul/runtime/internal';
 import { expect } from 'vitest';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import type { SharedEndpoint } from '../endpoint.js';

@@ -1,4 +1,4 @@
-import type { Pace } from '@konsul/runtime';
+import type { Pace } from '@konsul/runtime/internal';
 import { filteredOut } from '../../store/filtered.js';
 import { PASSED_OVER_WEIGHT } from '../long-answer.js';
 import { Chunker, type ChunkerOptions, REUSE_WORK } from './chunker.js';

@@ -1,4 +1,4 @@
-import type { Pace } from '@konsul/runtime';
+import type { Pace } from '@konsul/runtime/internal';
 import { type Codec, isMalformed } from '../../store/codec.js';
 import type { Endpoint } from '../endpoint.js';
 import { RequestError } from '../request-error.js';

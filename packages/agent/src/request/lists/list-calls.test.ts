@@ -1,4 +1,4 @@
-import { TurnQueue } from '@konsul/runtime';
+import { TurnQueue } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { kvList } from '../../features/data/kv/endpoints.js';
 import type { Answer } from '../answer.js';

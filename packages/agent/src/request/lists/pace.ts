@@ -1,4 +1,4 @@
-import { type CancelSignal, Pace, type TurnSource } from '@konsul/runtime';
+import { type CancelSignal, Pace, type TurnSource } from '@konsul/runtime/internal';
 import { type LongAnswer, nextTurn } from '../long-answer.js';
 import type { PartOptions } from '../show-answer.js';
 import type { Run } from './part.js';

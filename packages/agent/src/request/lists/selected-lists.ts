@@ -1,4 +1,4 @@
-import { type Clock, turnsOf } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime/internal';
 import type { AclPermissions } from '../access-rule.js';
 import { AnswerCache } from '../cache/answer-cache.js';
 import type { Call } from '../call.js';

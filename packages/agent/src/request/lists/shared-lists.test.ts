@@ -1,4 +1,4 @@
-import { Cancellation, TurnQueue } from '@konsul/runtime';
+import { Cancellation, TurnQueue } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
 import { isCollected } from '../../../test/support/is-collected.js';

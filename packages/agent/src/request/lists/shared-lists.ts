@@ -1,4 +1,4 @@
-import { type Clock, type Pace, turnsOf } from '@konsul/runtime';
+import { type Clock, type Pace, turnsOf } from '@konsul/runtime/internal';
 import type { State } from '../../store/state.js';
 import type { AclDemand } from '../access-rule.js';
 import { AnswerCache } from '../cache/answer-cache.js';

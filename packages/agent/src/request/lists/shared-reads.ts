@@ -1,4 +1,4 @@
-import { type Cancel, type Metrics, turnsOf } from '@konsul/runtime';
+import { type Cancel, type Metrics, turnsOf } from '@konsul/runtime/internal';
 import { filteredOut, filterMap } from '../../store/filtered.js';
 import type { State } from '../../store/state.js';
 import { ignoredWatches } from '../../store/watch-set.js';

@@ -1,4 +1,4 @@
-import type { Pace } from '@konsul/runtime';
+import type { Pace } from '@konsul/runtime/internal';
 import { concatenate } from '../../store/snapshot.js';
 import type { AclPermissions } from '../access-rule.js';
 import { Answer } from '../answer.js';

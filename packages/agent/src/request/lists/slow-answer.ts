@@ -1,4 +1,4 @@
-import { Cancellation, type Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime/internal';
 import { Answer } from '../answer.js';
 import type { Call } from '../call.js';
 import type { AnswerMetadata } from '../envelope.js';

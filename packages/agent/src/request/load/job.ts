@@ -1,4 +1,4 @@
-import type { CancelSignal, TurnSource } from '@konsul/runtime';
+import type { CancelSignal, TurnSource } from '@konsul/runtime/internal';
 import type { AclPermissions } from '../access-rule.js';
 import { type Endpoint, isWrite } from '../endpoint.js';
 import type { RequestEnvelope } from '../envelope.js';

@@ -1,6 +1,6 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
-import { Cancellation, type Clock, seededRng, turnsOf } from '@konsul/runtime';
+import { Cancellation, type Clock, seededRng, turnsOf } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
 import { healthCheckOutputs } from '../../features/data/health/check-outputs.js';

@@ -1,5 +1,5 @@
 import { nextTick } from 'node:process';
-import type { Clock, Metrics, TurnQueue } from '@konsul/runtime';
+import type { Clock, Metrics, TurnQueue } from '@konsul/runtime/internal';
 import { CostLedger } from './cost-ledger.js';
 import { Lane, type LaneName, type LaneTicket, type Step, type Waiter } from './lane.js';
 import { overloadEvidence } from './overload-evidence.js';

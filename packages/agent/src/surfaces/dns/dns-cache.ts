@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { type Clock, pick, type Rng, TokenBucket } from '@konsul/runtime';
+import { type Clock, pick, type Rng, TokenBucket } from '@konsul/runtime/internal';
 import { AnswerCache, type Cacheable } from '../../request/cache/answer-cache.js';
 import type { CacheValidator } from '../../request/cache/cache-validator.js';
 import type { Requester } from '../../request/requester.js';

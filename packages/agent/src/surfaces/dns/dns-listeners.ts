@@ -11,7 +11,7 @@ import {
   type Network,
   parseEndpoint,
   type Rng,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
 import type { DataDirectory } from '../../config/data-directory.js';

@@ -1,4 +1,4 @@
-import { type Rng, randomBelow } from '@konsul/runtime';
+import { type Rng, randomBelow } from '@konsul/runtime/internal';
 import type { DnsInstance } from './backend.js';
 
 /**

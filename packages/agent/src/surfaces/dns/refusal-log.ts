@@ -1,4 +1,4 @@
-import { type Clock, createOccasionalLog, type Logger } from '@konsul/runtime';
+import { type Clock, createOccasionalLog, type Logger } from '@konsul/runtime/internal';
 import { RequestError } from '../../request/request-error.js';
 import type { Requester, RequestOptions } from '../../request/requester.js';
 

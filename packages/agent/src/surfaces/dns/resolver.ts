@@ -1,4 +1,4 @@
-import { type Clock, type Rng, shuffle, within } from '@konsul/runtime';
+import { type Clock, type Rng, shuffle, within } from '@konsul/runtime/internal';
 import type { DnsSettings } from '../../config/network-settings.js';
 import {
   type AnswerSections,

@@ -1,4 +1,4 @@
-import { seededRng, sleep } from '@konsul/runtime';
+import { seededRng, sleep } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { decode, encode, RECURSION_DESIRED, TRUNCATED_RESPONSE } from 'dns-packet';
 import { expect, test } from 'vitest';

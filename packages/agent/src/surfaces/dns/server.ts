@@ -8,7 +8,7 @@ import {
   type MetricLabels,
   type Metrics,
   type StreamTransport,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { DnsSettings } from '../../config/network-settings.js';
 import type { DnsCache } from './dns-cache.js';
 import { encodeResponse } from './message.js';

@@ -1,8 +1,13 @@
 import { createSocket, Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { machineAddresses, silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import {
+  machineAddresses,
+  silentLogger,
+  silentMetrics,
+  systemClock,
+} from '@konsul/runtime/internal';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { needsMoreAddresses } from '../../../../../test/support/more-addresses.js';
 import { listenHost } from '../../kit/open-listener.js';

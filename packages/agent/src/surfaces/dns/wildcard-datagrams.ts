@@ -10,7 +10,7 @@ import {
   machineAddresses,
   type UdpTransport,
   type UdpTransportOptions,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { listenHost } from '../../kit/open-listener.js';
 
 const LOOPBACK = '127.0.0.1';

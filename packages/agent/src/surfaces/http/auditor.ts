@@ -1,4 +1,4 @@
-import { type Clock, type Rng, randomUuid } from '@konsul/runtime';
+import { type Clock, type Rng, randomUuid } from '@konsul/runtime/internal';
 import type { AuditSettings } from '../../config/access-settings.js';
 import { defaultTokenOf, type TokenHolder } from '../../config/own-tokens.js';
 import { shownToken } from '../../kit/http/api-request.js';

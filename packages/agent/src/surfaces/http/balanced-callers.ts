@@ -1,4 +1,4 @@
-import { plainAddress } from '@konsul/runtime';
+import { plainAddress } from '@konsul/runtime/internal';
 import { isAgentlessCaller } from '../../config/agentless-settings.js';
 import { ERROR_HEADER } from '../../kit/http/http-error.js';
 import type { HttpConfig } from '../../kit/http/route.js';

@@ -5,7 +5,7 @@ import {
   type Metrics,
   type OccasionalLog,
   silentMetrics,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import createRouter from 'find-my-way';
 import { defaultTokenOf } from '../../config/own-tokens.js';
 import { LOCAL_NAME, meantDatacenter } from '../../features/data/catalog/local-name.js';

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { Cancellation, plainAddress } from '@konsul/runtime';
+import { Cancellation, plainAddress } from '@konsul/runtime/internal';
 import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
 import type { Incoming } from './incoming.js';
 

@@ -1,5 +1,5 @@
 import type { TlsOptions } from 'node:tls';
-import { trustAnchors } from '@konsul/runtime';
+import { trustAnchors } from '@konsul/runtime/internal';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable, readListenerPem } from '../../config/certificate-files.js';
 import { algorithmOptions } from '../../config/tls-algorithms.js';

@@ -1,5 +1,5 @@
 import type { ServerOptions as TlsServerOptions } from 'node:https';
-import type { Clock, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime';
+import type { Clock, Logger, Metrics, Network, Rng, TurnQueue } from '@konsul/runtime/internal';
 import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
 import type { Offload } from '../../host.js';
 import type { HttpConfig } from '../../kit/http/route.js';

@@ -7,7 +7,7 @@ import {
   LISTEN_BACKLOG,
   type Network,
   serverPort,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { UnixSocketSettings } from '../../config/network-settings.js';
 import { listenHost } from '../../kit/open-listener.js';
 import { groupIdOf, userIdOf } from './system-ids.js';

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import type { Transport } from '@konsul/client/fetch';
-import type { CancelSignal, TurnQueue } from '@konsul/runtime';
+import type { CancelSignal, TurnQueue } from '@konsul/runtime/internal';
 import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { allRoutes } from '../../features/registry.js';
 import type { ApiResponse } from '../../kit/http/api-response.js';

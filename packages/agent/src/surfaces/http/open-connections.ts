@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { hasDescriptorFor, plainAddress, SourceLimits } from '@konsul/runtime';
+import { hasDescriptorFor, plainAddress, SourceLimits } from '@konsul/runtime/internal';
 
 /**
  * Maximum number of connections above the limits that still get an error answer. Further ones are

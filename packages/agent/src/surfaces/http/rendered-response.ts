@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { errorCodeOfStatus } from '@konsul/client/fetch';
-import type { TurnQueue } from '@konsul/runtime';
+import { errorCodeOfStatus } from '@konsul/client/fetch/internal';
+import type { TurnQueue } from '@konsul/runtime/internal';
 import { type ApiResponse, wholeValue } from '../../kit/http/api-response.js';
 import { ERROR_HEADER, type HttpHeaders } from '../../kit/http/http-error.js';
 import {

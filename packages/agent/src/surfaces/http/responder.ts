@@ -5,7 +5,7 @@ import {
   parseGoDurationMs,
   type Rng,
   type TurnQueue,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { failedRead } from '../../kit/http/answer-read.js';
 import { shownToken } from '../../kit/http/api-request.js';
 import { type ApiResponse, text } from '../../kit/http/api-response.js';

@@ -1,4 +1,4 @@
-import { type Clock, turnsOf } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime/internal';
 import type { AnswerCache } from '../../request/cache/answer-cache.js';
 import type { CachedHttpResponse } from './cached-response.js';
 import type { Question } from './question-key.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { type CancelSignal, toAbortSignal } from '@konsul/runtime';
+import { type CancelSignal, toAbortSignal } from '@konsul/runtime/internal';
 
 /**
  * The lowest compression level, because the client waits for the compression. Higher levels save

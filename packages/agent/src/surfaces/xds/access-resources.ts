@@ -9,7 +9,7 @@ import {
   callerGroupsOf,
   type RequestCondition,
   requestConditionsOf,
-} from '@konsul/mesh/core';
+} from '@konsul/mesh/core/internal';
 import type { Message } from './envoy-fields.js';
 import { plugin, SECRETS, textMatch, uriMatch, valueMatch, virtualHostOf } from './envoy-parts.js';
 import type { Resource } from './resource.js';

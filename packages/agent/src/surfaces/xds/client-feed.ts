@@ -1,5 +1,5 @@
-import type { FollowedPlan } from '@konsul/mesh';
-import { planUpstream, type UpstreamPlan } from '@konsul/mesh/core';
+import { planUpstream, type UpstreamPlan } from '@konsul/mesh/core/internal';
+import type { FollowedPlan } from '@konsul/mesh/internal';
 import { type Feed, type FeedOptions, nacksText } from './feed.js';
 import { HostAddresses } from './host-addresses.js';
 import type { Nack } from './stream-order.js';

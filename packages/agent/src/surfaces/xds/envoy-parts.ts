@@ -1,5 +1,10 @@
 // Pieces of Envoy's configuration that both directions of a sidecar use.
-import { type LimitsPlan, type LocalPlace, type Protocol, placeText } from '@konsul/mesh/core';
+import {
+  type LimitsPlan,
+  type LocalPlace,
+  type Protocol,
+  placeText,
+} from '@konsul/mesh/core/internal';
 import { FULL_NAMES, type Message, type NamedType } from './envoy-fields.js';
 import { anyOf } from './xds-wire.js';
 

@@ -1,4 +1,4 @@
-import type { PlanFollower } from '@konsul/mesh';
+import type { PlanFollower } from '@konsul/mesh/internal';
 import type { Conditions } from '../../telemetry/conditions.js';
 import type { HostAddressesOptions } from './host-addresses.js';
 import type { Offer } from './resource.js';

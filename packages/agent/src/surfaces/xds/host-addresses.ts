@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import type { Cancel, Clock, OccasionalLog } from '@konsul/runtime';
+import type { Cancel, Clock, OccasionalLog } from '@konsul/runtime/internal';
 import type { AddressesOf } from './envoy-parts.js';
 
 const REFRESH_MS = 30_000;

@@ -7,7 +7,7 @@ import {
   type InboundPlan,
   placeText,
   type SidecarPlan,
-} from '@konsul/mesh/core';
+} from '@konsul/mesh/core/internal';
 import { ACCESS_FILTER, LOCAL_APP, PUBLIC_ROUTES } from './access-resources.js';
 import type { Message } from './envoy-fields.js';
 import {

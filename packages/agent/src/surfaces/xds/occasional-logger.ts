@@ -1,4 +1,4 @@
-import { type Clock, createOccasionalLog, type Logger } from '@konsul/runtime';
+import { type Clock, createOccasionalLog, type Logger } from '@konsul/runtime/internal';
 
 /**
  * A logger that gives the same warning at most once a minute. A refused Envoy calls again every

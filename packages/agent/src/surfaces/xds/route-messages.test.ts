@@ -1,4 +1,4 @@
-import type { RoutePlan } from '@konsul/mesh/core';
+import type { RoutePlan } from '@konsul/mesh/core/internal';
 import { expect, test } from 'vitest';
 import { noEffectNotice } from '../../features/mesh/config-entries/effect.js';
 import { envoyRouteOf } from './route-messages.js';

@@ -6,7 +6,7 @@ import {
   type RetryPlan,
   type RoutePlan,
   type SharePlan,
-} from '@konsul/mesh/core';
+} from '@konsul/mesh/core/internal';
 import {
   envoyFormatOf,
   isChangeable,

@@ -1,4 +1,3 @@
-import type { FollowedPlan } from '@konsul/mesh';
 import {
   type AccessPlan,
   type CertificatePlan,
@@ -8,7 +7,8 @@ import {
   planSidecar,
   type SidecarPlan,
   type SidecarRequest,
-} from '@konsul/mesh/core';
+} from '@konsul/mesh/core/internal';
+import type { FollowedPlan } from '@konsul/mesh/internal';
 import {
   type SidecarLink,
   tokenRefusal,

@@ -5,7 +5,7 @@ import type {
   HashKey,
   ListeningUpstream,
   SharePlan,
-} from '@konsul/mesh/core';
+} from '@konsul/mesh/core/internal';
 import type { Message } from './envoy-fields.js';
 import { breakersOf } from './envoy-parts.js';
 

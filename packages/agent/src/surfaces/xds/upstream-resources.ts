@@ -6,7 +6,7 @@ import type {
   SharePlan,
   TargetPlan,
   UpstreamPlan,
-} from '@konsul/mesh/core';
+} from '@konsul/mesh/core/internal';
 import type { Message } from './envoy-fields.js';
 import {
   type AddressesOf,

@@ -7,7 +7,8 @@ import {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Transport } from '@konsul/client/fetch';
-import { PlanFollower } from '@konsul/mesh';
+import { PlanFollower } from '@konsul/mesh/internal';
+import type { Rng } from '@konsul/runtime/core';
 import {
   type Clock,
   createOccasionalLog,
@@ -19,8 +20,7 @@ import {
   type Network,
   plainAddress,
   SourceLimits,
-} from '@konsul/runtime';
-import type { Rng } from '@konsul/runtime/core';
+} from '@konsul/runtime/internal';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable } from '../../config/certificate-files.js';
 import { grpcTlsOf } from '../../config/xds-settings.js';

@@ -1,5 +1,5 @@
 import type { ServerHttp2Stream } from 'node:http2';
-import type { PlanFollower } from '@konsul/mesh';
+import type { PlanFollower } from '@konsul/mesh/internal';
 import type { Cancel, Metrics } from '@konsul/runtime';
 import type { SidecarLink } from '../../features/operations/sidecars/agent/own-sidecars.js';
 import { ClientFeed } from './client-feed.js';

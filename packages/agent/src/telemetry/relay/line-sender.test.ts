@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Logger } from '@konsul/runtime';
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { beforeEach, expect, test } from 'vitest';
 import { LineSender } from './line-sender.js';
 import type { OpenLink } from './receiver-link.js';

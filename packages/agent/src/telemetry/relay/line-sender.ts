@@ -5,7 +5,7 @@ import {
   formatEndpoint,
   type Logger,
   systemReason,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { LinePacker } from './line-packer.js';
 import type { OpenLink, ReceiverLink } from './receiver-link.js';
 

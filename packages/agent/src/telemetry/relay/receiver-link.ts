@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import type { LookupAddress } from 'node:dns';
 import { connect } from 'node:net';
-import { type Endpoint, hostLookups, lookUpHost } from '@konsul/runtime';
+import { type Endpoint, hostLookups, lookUpHost } from '@konsul/runtime/internal';
 
 /**
  * A connection to a program that receives metrics. An open connection does not keep the process

@@ -1,4 +1,4 @@
-import { randomBelow, seededRng } from '@konsul/runtime';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
 import { simulateFederation } from '../../../src/testing/index.js';
 import type { RunResult } from '../run-script.js';
 import { chooser } from '../story-run.js';

@@ -1,4 +1,4 @@
-import { oneWayCut } from '@konsul/simulation';
+import { oneWayCut } from '@konsul/simulation/internal';
 import { startAgent } from '../../../src/agent/start-agent.js';
 import { createAgentLogger } from '../../../src/telemetry/agent-logger.js';
 import { planFederation } from '../../../src/testing/federation-options.js';

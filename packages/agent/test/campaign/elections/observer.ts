@@ -1,4 +1,5 @@
-import { type Claim, compareClaims, isSameClaim } from '@konsul/replicator';
+import type { Claim } from '@konsul/replicator/core';
+import { compareClaims, isSameClaim } from '@konsul/replicator/internal';
 import { federationStatus } from '../../../src/features/global/federation/endpoints.js';
 import type { FederationReport } from '../../../src/features/global/federation/messages.js';
 import type { SimulatedAgent } from '../../../src/testing/index.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { shuffle } from '@konsul/runtime';
+import { shuffle } from '@konsul/runtime/internal';
 import { type Call, isDurable } from '../call.js';
 import { statusAt, within } from '../operator.js';
 import type { Disturbance } from '../timeline.js';

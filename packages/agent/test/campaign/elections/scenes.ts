@@ -5,7 +5,7 @@ import {
   isOpen,
   MemoryStore,
   type Replicator,
-} from '@konsul/replicator';
+} from '@konsul/replicator/internal';
 import { World } from '@konsul/simulation';
 import { SHOWS_WHOLE } from '../checks/promises.js';
 import type { Violation } from '../workload.js';

@@ -1,5 +1,6 @@
-import { type Claim, isSameClaim } from '@konsul/replicator';
-import { randomBelow } from '@konsul/runtime';
+import type { Claim } from '@konsul/replicator/core';
+import { isSameClaim } from '@konsul/replicator/internal';
+import { randomBelow } from '@konsul/runtime/internal';
 import { type Call, isDone, isDurable, outcomeOf, toBase64 } from '../call.js';
 import { PRESENT_OR_LISTED, REFUSED_IS_VOID } from '../checks/promises.js';
 import type { Client } from '../client.js';

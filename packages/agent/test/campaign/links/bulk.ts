@@ -1,5 +1,5 @@
 // The ways in which much data crosses a link.
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 import type { SimulatedAgent } from '../../../src/testing/index.js';
 import { BrokenPromise, type StoryRun } from '../story-run.js';
 

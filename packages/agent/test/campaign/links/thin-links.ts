@@ -1,4 +1,5 @@
-import { randomBetween, seededRng } from '@konsul/runtime';
+import { seededRng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 import type { NetworkEvent } from '@konsul/simulation';
 import { latencyOf } from '../../../src/testing/fault-script.js';
 import type { Topology } from '../../../src/testing/federation-options.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { pick, shuffle } from '@konsul/runtime';
+import { pick, shuffle } from '@konsul/runtime/internal';
 import { type Call, jsonOf } from '../call.js';
 import { inflict } from '../faults.js';
 import { within } from '../operator.js';

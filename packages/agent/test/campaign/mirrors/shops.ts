@@ -1,6 +1,6 @@
 // A hub that mirrors two shops, which both mirror the hub, with the steps of their operators.
 import type * as api from '@konsul/client/api';
-import { randomUuid, writeFileAtomically } from '@konsul/runtime';
+import { randomUuid, writeFileAtomically } from '@konsul/runtime/internal';
 import type { SimulatedAgent, SimulatedFederation } from '../../../src/testing/index.js';
 import { eraseDisk } from '../../support/erase-disk.js';
 import { BrokenPromise, StoryRun } from '../story-run.js';

@@ -1,5 +1,6 @@
 // The writes of the shops, and the faults and procedures of a story.
-import { type Rng, randomBetween } from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 import { BrokenPromise, chooser } from '../story-run.js';
 import { PROMISES } from './history.js';
 import { ALL, HUB, peersOf, SHOPS, type Shops } from './shops.js';

@@ -1,5 +1,6 @@
 // Callers in dc2 read another datacenter under faults. Each answer is compared with the source's history.
-import { pick, type Rng, randomBetween, seededRng, shuffle } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
+import { pick, type Rng, seededRng, shuffle } from '@konsul/runtime/internal';
 import { latencyOf } from '../../../src/testing/fault-script.js';
 import type { Topology } from '../../../src/testing/federation-options.js';
 import { type SimulatedAgent, simulateFederation } from '../../../src/testing/index.js';

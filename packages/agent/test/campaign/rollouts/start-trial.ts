@@ -1,4 +1,4 @@
-import { pick, type Rng, shuffle } from '@konsul/runtime';
+import { pick, type Rng, shuffle } from '@konsul/runtime/internal';
 import { FAILURES, healthy } from '../../rollouts/application.js';
 import { keys } from '../../rollouts/rollout-json.js';
 import { type Call, isHeld, jsonOf, toBase64 } from '../call.js';

@@ -1,4 +1,5 @@
-import { randomRatio, seededRng } from '@konsul/runtime';
+import { seededRng } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
 import type { Topology } from '../../../src/testing/federation-options.js';
 import { chooser } from '../story-run.js';
 

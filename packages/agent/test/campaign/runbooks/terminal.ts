@@ -1,4 +1,4 @@
-import { sleep } from '@konsul/runtime';
+import { sleep } from '@konsul/runtime/internal';
 import type { SimulatedHost } from '@konsul/simulation';
 import type { CliResult, FakeHost } from '../../../src/cli/testing/fake-host.js';
 import { AgentError } from '../../../src/errors.js';

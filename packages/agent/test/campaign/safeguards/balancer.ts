@@ -1,6 +1,6 @@
 // The load balancer of the guide. It asks /v1/status/ready, and takes any server while none is ready.
 import { request } from 'node:http';
-import { streamSocket } from '@konsul/runtime';
+import { streamSocket } from '@konsul/runtime/internal';
 import type { SimulatedHost } from '@konsul/simulation';
 import type { SimulatedAgent } from '../../../src/testing/index.js';
 import type { SafeguardsStory } from './story.js';

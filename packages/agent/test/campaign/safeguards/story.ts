@@ -1,4 +1,4 @@
-import { randomBelow, seededRng } from '@konsul/runtime';
+import { randomBelow, seededRng } from '@konsul/runtime/internal';
 import { chooser } from '../story-run.js';
 
 export type ServerFault = 'cut follower' | 'cut leader' | 'rolling restart' | 'removed server';

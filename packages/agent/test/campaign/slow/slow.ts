@@ -1,5 +1,6 @@
 // One datacenter whose Raft timeouts back off: its disks are slow, and its servers pause, are cut off, and get slow links.
-import { pick, randomBetween, seededRng } from '@konsul/runtime';
+import { pick, seededRng } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 import type { Fault } from '@konsul/simulation';
 import { type SimulatedAgent, simulateFederation } from '../../../src/testing/index.js';
 import { Client } from '../client.js';

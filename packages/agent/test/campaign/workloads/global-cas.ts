@@ -1,4 +1,4 @@
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { type Call, isDone, isRead, outcomeOf, type Pair, pairsOf, toBase64 } from '../call.js';
 import { checkChains, type Link } from '../checks/chains.js';
 import type { Client } from '../client.js';

@@ -1,4 +1,4 @@
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { isHeld, jsonOf, outcomeOf } from '../call.js';
 import { checkPermits, type Permit } from '../checks/intentions.js';
 import type { Workload, WorkloadContext } from '../workload.js';

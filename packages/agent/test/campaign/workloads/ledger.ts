@@ -1,4 +1,4 @@
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 import { type Call, isHeld, outcomeOf, toBase64 } from '../call.js';
 import { checkLedger, type Entry } from '../checks/ledger.js';
 import type { Client } from '../client.js';

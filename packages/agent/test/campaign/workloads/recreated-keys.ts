@@ -1,4 +1,4 @@
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 import { isDone, outcomeOf, pairsOf } from '../call.js';
 import { checkRecreation, type Recreation } from '../checks/recreations.js';
 import type { Workload, WorkloadContext } from '../workload.js';

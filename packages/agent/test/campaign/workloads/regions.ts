@@ -1,4 +1,4 @@
-import { pick, shuffle } from '@konsul/runtime';
+import { pick, shuffle } from '@konsul/runtime/internal';
 import { type Call, isDone } from '../call.js';
 import type { Violation, Workload, WorkloadContext } from '../workload.js';
 

@@ -1,4 +1,4 @@
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 import { indexOf, isRead, outcomeOf, pairsOf, toBase64 } from '../call.js';
 import { checkView, PREFIX, type Transaction, type View } from '../checks/transactions.js';
 import type { Workload, WorkloadContext } from '../workload.js';

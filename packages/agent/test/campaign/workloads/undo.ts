@@ -1,4 +1,4 @@
-import { randomBelow } from '@konsul/runtime';
+import { randomBelow } from '@konsul/runtime/internal';
 import { isHeld, jsonOf, outcomeOf } from '../call.js';
 import { checkRepair, type Repair } from '../checks/undo.js';
 import type { Workload, WorkloadContext } from '../workload.js';

@@ -1,4 +1,4 @@
-import { pick, randomBelow, shuffle } from '@konsul/runtime';
+import { pick, randomBelow, shuffle } from '@konsul/runtime/internal';
 import { type Call, indexOf, isDone, isRead, jsonOf } from '../call.js';
 import { checkWatch, type Watch } from '../checks/watches.js';
 import type { Client } from '../client.js';

@@ -1,4 +1,4 @@
-import { nearestWord } from '@konsul/runtime/core';
+import { nearestWord } from '@konsul/runtime/core/internal';
 
 /** A warning if an intention names none of the visible services; otherwise undefined. */
 export function unknownServiceText(name: string, services: readonly string[]): string | undefined {

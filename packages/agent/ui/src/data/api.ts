@@ -8,7 +8,7 @@ import {
   type HttpResponse,
   isApiError,
   type UntypedOptions,
-} from '@konsul/client/fetch';
+} from '@konsul/client/fetch/internal';
 import { chosenDatacenter } from './place';
 
 const TOKEN_KEY = 'konsul-token';

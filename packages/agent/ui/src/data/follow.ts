@@ -5,7 +5,7 @@ import {
   type CallOptions,
   type JsonRouteName,
   type Timers,
-} from '@konsul/client/fetch';
+} from '@konsul/client/fetch/internal';
 import { useEffect, useState } from 'preact/hooks';
 import { client, isDenied, storedToken } from './api';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { type Endpoint, type Logger, systemReason } from '@konsul/runtime';
+import { type Endpoint, type Logger, systemReason } from '@konsul/runtime/internal';
 import { CommandError } from '../context.js';
 
 const CONNECTION_COUNT_MAX = 256;

@@ -1,11 +1,11 @@
+import type { Command } from '@konsul/runtime/command-line';
 import {
   Cancellation,
   type CancelSignal,
   type Clock,
   type LogFields,
   type Logger,
-} from '@konsul/runtime';
-import type { Command } from '@konsul/runtime/command-line';
+} from '@konsul/runtime/internal';
 import type { Cluster } from '../../cluster.js';
 import { isClusterError } from '../../errors.js';
 import { startMember } from '../../member/start-cluster.js';

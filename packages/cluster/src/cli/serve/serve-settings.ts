@@ -1,5 +1,5 @@
-import { type Endpoint, parseEndpoint } from '@konsul/runtime';
-import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line/internal';
+import { type Endpoint, parseEndpoint } from '@konsul/runtime/internal';
 import type { ClusterOptions } from '../../cluster.js';
 import { checkedClusterOptions, DEFAULT_PORT } from '../../options.js';
 import type { GivenStoreOptions } from '../../store/api/store-options.js';

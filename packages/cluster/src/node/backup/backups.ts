@@ -1,5 +1,5 @@
 import { methodError } from '@konsul/rpc';
-import { Cancellation, type CancelSignal, option } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, option } from '@konsul/runtime/internal';
 import type { GroupKind } from '../../core/group-kind.js';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import type { BackupInfo } from '../../group.js';

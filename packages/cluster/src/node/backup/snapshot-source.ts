@@ -1,5 +1,5 @@
 import { isRaftError, type SnapshotReader } from '@konsul/raft';
-import type { Cancellation } from '@konsul/runtime';
+import type { Cancellation } from '@konsul/runtime/internal';
 import { ClusterError } from '../../errors.js';
 import type { WaitOptions } from '../../wait-options.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';

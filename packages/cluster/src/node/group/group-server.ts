@@ -1,5 +1,5 @@
 import type { RaftServer } from '@konsul/raft';
-import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { Cancellation, type CancelSignal } from '@konsul/runtime/internal';
 import { reasonToStartAnew } from '../../core/copy-role.js';
 import { ABANDON_PREFIX, abandonValue, isRestored, STILL_MS } from '../../core/founding.js';
 import { type GroupView, type LeaderMove, reportOf } from '../../core/group-view.js';

@@ -6,7 +6,7 @@ import {
   type RaftServer,
   recoverCluster,
   type StateMachine,
-} from '@konsul/raft';
+} from '@konsul/raft/internal';
 import { createProtocolStreamTransport } from '@konsul/rpc';
 import { firstVotersOf, isRestored } from '../../core/founding.js';
 import type { GroupKind } from '../../core/group-kind.js';

@@ -1,4 +1,4 @@
-import { labelPoll } from '@konsul/runtime';
+import { labelPoll } from '@konsul/runtime/internal';
 import type { Contact, GroupView, Report } from '../../core/group-view.js';
 import { isAlive, type Member } from '../../core/member.js';
 import { cutLinksAmong } from '../../core/placement/cut-links.js';

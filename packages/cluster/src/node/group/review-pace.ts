@@ -1,4 +1,4 @@
-import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { Cancellation, type CancelSignal } from '@konsul/runtime/internal';
 import type { GroupView } from '../../core/group-view.js';
 import { PRESENT_MS } from '../../core/health.js';
 import { isInOrder } from '../../core/quiet.js';

@@ -6,7 +6,12 @@ import {
   type SnapshotStore,
   type StateMachineSnapshot,
 } from '@konsul/raft';
-import { type CancelSignal, type DiskLock, secretDisk, writeFileAtomically } from '@konsul/runtime';
+import {
+  type CancelSignal,
+  type DiskLock,
+  secretDisk,
+  writeFileAtomically,
+} from '@konsul/runtime/internal';
 import { segmentBytesOf } from '../../core/disk-plan.js';
 import { type GroupKind, kindOf, OPENERS, serverId } from '../../core/group-kind.js';
 import { AWAITED_GROUP, type OwnServer, type Server, STAGES } from '../../core/member.js';

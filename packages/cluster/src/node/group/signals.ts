@@ -1,4 +1,4 @@
-import { FaultLog } from '@konsul/runtime';
+import { FaultLog } from '@konsul/runtime/internal';
 import { type GroupView, nameOf } from '../../core/group-view.js';
 import { healthOf } from '../../core/health.js';
 import { LOSSES } from '../../core/placement/place.js';

@@ -1,5 +1,5 @@
 import { isRpcError } from '@konsul/rpc';
-import { type Cancel, Cancellation, pick } from '@konsul/runtime';
+import { type Cancel, Cancellation, pick } from '@konsul/runtime/internal';
 import { isAlive, type Member, recoveryCountOf } from '../../core/member.js';
 import { serversWithLeader } from '../../core/placement/leader-link.js';
 import { STATES } from '../../core/server-state.js';

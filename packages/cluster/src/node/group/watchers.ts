@@ -1,5 +1,5 @@
-import { defaultConfig, type Raft } from '@konsul/raft';
-import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { defaultConfig, type Raft } from '@konsul/raft/internal';
+import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime/internal';
 import { isAlive } from '../../core/member.js';
 import type { GroupServer, GroupServerParts, ServerStatus } from './group-server.js';
 

@@ -1,4 +1,4 @@
-import { FaultLog } from '@konsul/runtime';
+import { FaultLog } from '@konsul/runtime/internal';
 import { allVoters, type GroupView, type Report } from '../../core/group-view.js';
 import { type BrokenLink, cutLinksOf, followBrokenLinks } from '../../core/placement/cut-links.js';
 import { type DatedMove, lastMoveOf, recentMove } from '../../core/placement/last-move.js';

@@ -1,5 +1,5 @@
 import { isRaftError } from '@konsul/raft';
-import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime/internal';
 import { type Finding, judgeAudit } from '../../core/audit.js';
 import { isPresent, isStalled, PRESENT_MS } from '../../core/health.js';
 import type { ServerMember } from '../../core/member.js';

@@ -1,6 +1,6 @@
 import type { StateMachineSnapshot } from '@konsul/raft';
 import { isRpcError } from '@konsul/rpc';
-import { type Clock, turnsOf } from '@konsul/runtime';
+import { type Clock, turnsOf } from '@konsul/runtime/internal';
 import { AnswerTable, indexOfRecord, isIdKey, type RecordSink } from '../../core/answer-table.js';
 import { UNREADABLE } from '../../core/audit.js';
 import type { OutcomeHash, SavedHash } from '../../core/outcome-hash.js';

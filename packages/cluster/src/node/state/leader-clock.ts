@@ -1,4 +1,4 @@
-import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime/internal';
 import type { Host } from '../host.js';
 import type { EntryClock } from './storage.js';
 

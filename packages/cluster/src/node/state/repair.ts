@@ -1,5 +1,9 @@
 import { isRpcError } from '@konsul/rpc';
-import { type CancelSignal, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import {
+  type CancelSignal,
+  createOccasionalLog,
+  type OccasionalLog,
+} from '@konsul/runtime/internal';
 import type { Member } from '../../core/member.js';
 import { failureOf, reasonOf } from '../../errors.js';
 import { OWN_PREFIX } from '../../options.js';

@@ -1,4 +1,4 @@
-import { labelPoll } from '@konsul/runtime';
+import { labelPoll } from '@konsul/runtime/internal';
 import type { Finding } from '../../core/audit.js';
 import type { Member } from '../../core/member.js';
 import type { Checkpoint } from '../../core/outcome-hash.js';

@@ -4,7 +4,7 @@ import {
   type StateMachine,
   type StateMachineSnapshot,
 } from '@konsul/raft';
-import { createOccasionalLog, invariant, turnsOf } from '@konsul/runtime';
+import { createOccasionalLog, invariant, turnsOf } from '@konsul/runtime/internal';
 import type { Finding } from '../../core/audit.js';
 import type { LogPosition } from '../../core/member.js';
 import type { Checkpoint, OutcomeHash } from '../../core/outcome-hash.js';

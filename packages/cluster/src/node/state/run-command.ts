@@ -1,4 +1,4 @@
-import type { OccasionalLog } from '@konsul/runtime';
+import type { OccasionalLog } from '@konsul/runtime/internal';
 import { droppedKeyCount, mix } from '../../core/digest.js';
 import type { LogPosition } from '../../core/member.js';
 import { failureOf, reasonOf } from '../../errors.js';

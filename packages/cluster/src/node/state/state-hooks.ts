@@ -1,4 +1,4 @@
-import { FaultLog } from '@konsul/runtime';
+import { FaultLog } from '@konsul/runtime/internal';
 import type { LogPosition } from '../../core/member.js';
 import { chooseSkip, skippedCommands, skipValue } from '../../core/skip.js';
 import { reasonOf } from '../../errors.js';

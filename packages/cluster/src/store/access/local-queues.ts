@@ -1,4 +1,4 @@
-import { Cancellation, type CancelSignal, type Clock } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, type Clock } from '@konsul/runtime/internal';
 import { abortOn, sleep } from '../../node/waiting.js';
 import type { Deadline } from '../api/deadline.js';
 import { behindAtMs } from '../core/jobs/claims.js';

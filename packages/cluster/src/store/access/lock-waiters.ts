@@ -1,4 +1,4 @@
-import type { Cancellation } from '@konsul/runtime';
+import type { Cancellation } from '@konsul/runtime/internal';
 import { TABLES } from '../core/keys.js';
 import { firstRow } from '../core/rows.js';
 import type { LocalStore } from '../replica/local-store.js';

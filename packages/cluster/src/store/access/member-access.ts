@@ -1,4 +1,4 @@
-import type { Cancellation, CancelSignal } from '@konsul/runtime';
+import type { Cancellation, CancelSignal } from '@konsul/runtime/internal';
 import { hostPace } from '../../node/turns.js';
 import type { WaitOptions } from '../../wait-options.js';
 import type { Deadline } from '../api/deadline.js';

@@ -4,7 +4,7 @@ import {
   createOccasionalLog,
   invariant,
   type OccasionalLog,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { ClusterError } from '../../errors.js';
 import type { Host } from '../../node/host.js';
 import type { WaitOptions } from '../../wait-options.js';

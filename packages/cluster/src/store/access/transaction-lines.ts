@@ -1,4 +1,4 @@
-import { Cancellation, type Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime/internal';
 import type { Deadline } from '../api/deadline.js';
 
 /** A transaction that has been passed this often sends its commit, so that a reservation protects it. */

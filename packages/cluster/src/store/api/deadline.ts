@@ -1,4 +1,4 @@
-import { Cancellation, type Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime/internal';
 import { ClusterError } from '../../errors.js';
 import { abortedError, abortOn, sleep } from '../../node/waiting.js';
 import { DEFAULT_TIMEOUT_MS } from '../../options.js';

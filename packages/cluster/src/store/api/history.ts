@@ -1,4 +1,4 @@
-import { Cancellation, type CancelSignal } from '@konsul/runtime';
+import { Cancellation, type CancelSignal } from '@konsul/runtime/internal';
 
 /**
  * The log that this process follows. A restore, a recovery or a new founding replaces it by one that may

@@ -1,4 +1,4 @@
-import { type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import { ClusterError, refuseOption } from '../../errors.js';
 import { checkArgument, checked, schemaRule, shortText, WAIT_RULES } from '../../options.js';
 import type { Schema } from '../../schema.js';

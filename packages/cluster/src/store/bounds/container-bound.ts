@@ -1,4 +1,4 @@
-import { type CancelSignal, containerLimitBytes } from '@konsul/runtime';
+import { type CancelSignal, containerLimitBytes } from '@konsul/runtime/internal';
 import { nameOf } from '../../core/group-view.js';
 import type { Replica } from '../../node/group/replica.js';
 import type { Host } from '../../node/host.js';

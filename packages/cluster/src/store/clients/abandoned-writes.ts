@@ -1,4 +1,4 @@
-import { Cancellation, type Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime/internal';
 import { unlessEnded } from '../../node/waiting.js';
 import { DEFAULT_TIMEOUT_MS } from '../../options.js';
 import { writtenKeys } from '../core/commands.js';

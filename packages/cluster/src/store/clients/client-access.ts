@@ -1,4 +1,4 @@
-import type { Cancellation, CancelSignal } from '@konsul/runtime';
+import type { Cancellation, CancelSignal } from '@konsul/runtime/internal';
 import { refuseOption } from '../../errors.js';
 import { hostPace } from '../../node/turns.js';
 import { sleep } from '../../node/waiting.js';

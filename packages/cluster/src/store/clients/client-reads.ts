@@ -1,4 +1,4 @@
-import { Cancellation, type Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime/internal';
 import { abortOn } from '../../node/waiting.js';
 import type { WaitOptions } from '../../wait-options.js';
 import { Deadline } from '../api/deadline.js';

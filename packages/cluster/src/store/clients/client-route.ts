@@ -1,4 +1,4 @@
-import { Cancellation, type Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime/internal';
 import { ClusterError } from '../../errors.js';
 import type { Submission } from '../../node/group/submitter.js';
 import type { History } from '../api/history.js';

@@ -11,7 +11,7 @@ import {
   createOccasionalLog,
   hasDescriptorFor,
   type OccasionalLog,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { isClusterError } from '../../errors.js';
 import type { Host } from '../../node/host.js';
 import type { Port } from '../../node/port.js';

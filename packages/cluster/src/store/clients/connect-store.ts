@@ -1,6 +1,6 @@
 import type { TlsCredentials } from '@konsul/rpc';
-import { disposable } from '@konsul/runtime';
-import { systemLookup } from '@konsul/swim';
+import { disposable } from '@konsul/runtime/internal';
+import { systemLookup } from '@konsul/swim/internal';
 import { refuseOption } from '../../errors.js';
 import { type Host, hostOf, randomId } from '../../node/host.js';
 import { PeerResolver } from '../../node/peer-resolver.js';

@@ -1,5 +1,5 @@
 import { type CallProgress, isRpcError } from '@konsul/rpc';
-import type { Cancellation } from '@konsul/runtime';
+import type { Cancellation } from '@konsul/runtime/internal';
 import { ClusterError, type ClusterErrorCode, failureOf, isClusterError } from '../../errors.js';
 import type { Host } from '../../node/host.js';
 import { isNotHere } from '../../node/links.js';

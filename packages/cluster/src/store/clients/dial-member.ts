@@ -7,7 +7,7 @@ import {
   type Peer,
   POOLING_CAPABILITY,
   type TlsCredentials,
-} from '@konsul/rpc';
+} from '@konsul/rpc/internal';
 import {
   Cancellation,
   type CancelSignal,
@@ -18,7 +18,7 @@ import {
   silentLogger,
   systemReason,
   toAbortSignal,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { someOf } from '../../core/member.js';
 import { placeBehind, portsOf } from '../../core/peer-addresses.js';
 import { ClusterError, type ClusterErrorCode, failureOf, reasonOf } from '../../errors.js';

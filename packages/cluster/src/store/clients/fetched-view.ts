@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Clock, invariant } from '@konsul/runtime';
+import { type Clock, invariant } from '@konsul/runtime/internal';
 import { ClusterError } from '../../errors.js';
 import type { TransactionView } from '../access/store-access.js';
 import type { Page } from '../api/pages.js';

@@ -1,4 +1,4 @@
-import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, type Endpoint } from '@konsul/runtime/internal';
 import { ClusterError, isClusterError, reasonOf } from '../../errors.js';
 import { sleep, unlessEnded } from '../../node/waiting.js';
 import { type DialParts, dialMember, type Link } from './dial-member.js';

@@ -1,4 +1,4 @@
-import { Cancellation, type Clock } from '@konsul/runtime';
+import { Cancellation, type Clock } from '@konsul/runtime/internal';
 import { sleep } from '../../node/waiting.js';
 import { TABLES } from '../core/keys.js';
 import type { ClientReads } from './client-reads.js';

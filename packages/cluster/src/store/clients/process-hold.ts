@@ -1,4 +1,4 @@
-import { realTimers } from '@konsul/runtime';
+import { realTimers } from '@konsul/runtime/internal';
 
 /** Keeps the process running while calls are open, which neither a client's socket nor its timers do. */
 export class ProcessHold {

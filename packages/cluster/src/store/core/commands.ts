@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { applyToQueues } from './jobs/apply.js';
 import type { QueueOperation } from './jobs/operations.js';
 import { upgradeRuns } from './jobs/upgrade.js';

@@ -1,4 +1,4 @@
-import { compareKeys, type LeafFormat, type TreeEntry } from '@konsul/runtime/tree';
+import { compareKeys, type LeafFormat, type TreeEntry } from '@konsul/runtime/tree/internal';
 import { SORTABLE_LENGTH, sortable } from './keys.js';
 
 interface Ending {

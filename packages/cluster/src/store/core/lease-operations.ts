@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { removeEndedJob } from './jobs/retention.js';
 import { returnJob } from './jobs/runs.js';
 import { heldBy, nameOf, ownerOf, sortable, TABLES } from './keys.js';

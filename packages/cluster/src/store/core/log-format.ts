@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import type { Answer, Command, Operation } from './commands.js';
 import type { EndDetails, RunEnd } from './jobs/operations.js';
 import type { Commit } from './map-operations.js';

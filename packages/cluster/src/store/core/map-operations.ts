@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { type MapGrowth, rowsToEvict } from './eviction.js';
 import { planJobs } from './jobs/adds.js';
 import type { JobChanges } from './jobs/operations.js';

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import {
   emptyTree,
   OwnKeys,
@@ -6,7 +6,7 @@ import {
   type TreeEntry,
   TreeLoader,
   type TreeTransaction,
-} from '@konsul/runtime/tree';
+} from '@konsul/runtime/tree/internal';
 import { EndOrder } from './end-order.js';
 import { ownerOf, TABLES } from './keys.js';
 

@@ -1,4 +1,4 @@
-import { Cancellation, option } from '@konsul/runtime';
+import { Cancellation, option } from '@konsul/runtime/internal';
 import { closedError, refuseOption } from '../../errors.js';
 import { randomId } from '../../node/host.js';
 import { abortOn, sleep } from '../../node/waiting.js';

@@ -1,4 +1,4 @@
-import { type CancelSignal, type Clock, parseEndpoint } from '@konsul/runtime';
+import { type CancelSignal, type Clock, parseEndpoint } from '@konsul/runtime/internal';
 import type { Replica, ReplicaParts } from '../../node/group/replica.js';
 
 const PROBE_PAUSE_MS = 500;

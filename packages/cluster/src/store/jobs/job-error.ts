@@ -1,4 +1,4 @@
-import { describeValue, isError } from '@konsul/runtime';
+import { describeValue, isError } from '@konsul/runtime/internal';
 import { reasonOf } from '../../errors.js';
 
 const LENGTH_MAX = 1_000;

@@ -1,5 +1,5 @@
 import { types } from 'node:util';
-import { nestedOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime';
+import { nestedOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import { refuseOption } from '../../errors.js';
 import { WAIT_RULES } from '../../options.js';
 import type { StoreKey } from '../api/key-types.js';

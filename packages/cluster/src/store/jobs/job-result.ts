@@ -1,4 +1,4 @@
-import { Cancellation, type CancelSignal, describeValue } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, describeValue } from '@konsul/runtime/internal';
 import { ClusterError, closedError, isClusterError } from '../../errors.js';
 import { abortedError, abortOn, unlessEnded } from '../../node/waiting.js';
 import type { WaitOptions } from '../../wait-options.js';

@@ -1,4 +1,4 @@
-import { Cancellation } from '@konsul/runtime';
+import { Cancellation } from '@konsul/runtime/internal';
 import { ClusterError, reasonOf, refuseOption } from '../../errors.js';
 import { abortOn } from '../../node/waiting.js';
 import { leftOut } from '../../wire/json.js';

@@ -1,4 +1,4 @@
-import { Cancellation, option } from '@konsul/runtime';
+import { Cancellation, option } from '@konsul/runtime/internal';
 import { closedError, reasonOf } from '../../errors.js';
 import { hostPace } from '../../node/turns.js';
 import { abortOn, sleep } from '../../node/waiting.js';

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { type Cancel, Cancellation } from '@konsul/runtime';
+import { type Cancel, Cancellation } from '@konsul/runtime/internal';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import { sleep } from '../../node/waiting.js';
 import type { StoreAccess } from '../access/store-access.js';

@@ -1,4 +1,4 @@
-import { Cancellation, describeValue, option } from '@konsul/runtime';
+import { Cancellation, describeValue, option } from '@konsul/runtime/internal';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import { abortOn, sleep } from '../../node/waiting.js';
 import { checkArgument, checked } from '../../options.js';

@@ -1,4 +1,4 @@
-import { Cancellation } from '@konsul/runtime';
+import { Cancellation } from '@konsul/runtime/internal';
 import { closedError } from '../../errors.js';
 import { Changes } from '../../node/waiting.js';
 import type { StoreAccess } from '../access/store-access.js';

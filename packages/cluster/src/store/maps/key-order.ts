@@ -1,4 +1,4 @@
-import { Cancellation } from '@konsul/runtime';
+import { Cancellation } from '@konsul/runtime/internal';
 import type { Deadline } from '../api/deadline.js';
 
 /** The calls of one key that are under way together. */

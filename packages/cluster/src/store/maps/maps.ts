@@ -1,4 +1,4 @@
-import { option } from '@konsul/runtime';
+import { option } from '@konsul/runtime/internal';
 import { ClusterError, isClusterError, refuseOption } from '../../errors.js';
 import { checkArgument, checked, WAIT_RULES } from '../../options.js';
 import type { WaitOptions } from '../../wait-options.js';

@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { type CancelSignal, option, type Pace } from '@konsul/runtime';
+import { type CancelSignal, option, type Pace } from '@konsul/runtime/internal';
 import { hostPace } from '../../node/turns.js';
 import { checkArgument, checked } from '../../options.js';
 import type { MemberAccess } from '../access/member-access.js';

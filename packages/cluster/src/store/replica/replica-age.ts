@@ -1,4 +1,4 @@
-import { Cancellation, type CancelSignal, type Clock } from '@konsul/runtime';
+import { Cancellation, type CancelSignal, type Clock } from '@konsul/runtime/internal';
 import { STATES } from '../../core/server-state.js';
 import type { Replica } from '../../node/group/replica.js';
 import { abortOn, sleep } from '../../node/waiting.js';

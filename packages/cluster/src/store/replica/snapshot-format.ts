@@ -1,4 +1,4 @@
-import type { Pace } from '@konsul/runtime';
+import type { Pace } from '@konsul/runtime/internal';
 import { STORE_VERSION } from '../../core/group-kind.js';
 import type { SavedHash } from '../../core/outcome-hash.js';
 import { type Counters, countersOf, rowOf, StateLoader, type StoreState } from '../core/rows.js';

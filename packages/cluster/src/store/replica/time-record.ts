@@ -1,4 +1,4 @@
-import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime/internal';
 import { reasonOf } from '../../errors.js';
 import type { Replica } from '../../node/group/replica.js';
 import type { Host } from '../../node/host.js';

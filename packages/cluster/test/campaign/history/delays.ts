@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { memberOf } from '../../store/simulated-clients.js';
 
 const PATIENT = { timeoutMs: 60_000 };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { sleepIn } from './fleet.js';
 import { isAnswered, KEEP_ALL, mayHaveRun, STATES, Workload } from './workload.js';
 

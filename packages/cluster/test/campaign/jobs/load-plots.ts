@@ -1,5 +1,5 @@
 // Faults while all processes call the queues.
-import { pick, randomBelow, shuffle } from '@konsul/runtime';
+import { pick, randomBelow, shuffle } from '@konsul/runtime/internal';
 import { Bills } from './bills.js';
 import { CLIENT, MEMBERS, NODES, VOTERS } from './fleet.js';
 import { Bulky, Throttled } from './limits.js';

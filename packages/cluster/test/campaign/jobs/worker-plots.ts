@@ -1,6 +1,6 @@
 // One fault of a worker in each plot. The first four use only the calls of version 1 of the store.
 import assert from 'node:assert/strict';
-import { pick, randomBelow, shuffle } from '@konsul/runtime';
+import { pick, randomBelow, shuffle } from '@konsul/runtime/internal';
 import { MEMBERS, sleepIn, VOTERS } from './fleet.js';
 
 const QUEUE = 'work';

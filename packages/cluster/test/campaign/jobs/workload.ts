@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { MEMBERS, NODES, sleepIn } from './fleet.js';
 
 export const STATES = ['running', 'waiting', 'delayed', 'failed', 'done'];

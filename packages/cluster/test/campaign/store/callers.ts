@@ -1,4 +1,4 @@
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { z } from 'zod';
 
 export const ACCOUNTS = ['a', 'b', 'c', 'd'];

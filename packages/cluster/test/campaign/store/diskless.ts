@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { connectStore, startCluster } from '../../../src/index.js';
 
 const COPY = 'web';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow, shuffle } from '@konsul/runtime';
+import { pick, randomBelow, shuffle } from '@konsul/runtime/internal';
 import { drawPlan, STRANGER } from '../faults.js';
 
 const LEASE_MS = 10_000;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow, seededRng } from '@konsul/runtime';
+import { pick, randomBelow, seededRng } from '@konsul/runtime/internal';
 import { simulatedStore } from '../../store/simulated-store.js';
 import { Faults } from '../faults.js';
 import { Callers, PROGRAMS, TICK_MS } from './callers.js';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow, silentLogger } from '@konsul/runtime';
+import { pick, randomBelow, silentLogger } from '@konsul/runtime/internal';
 import { connectStore } from '../../../src/index.js';
 import { TOO_LATE } from './diskless.js';
 

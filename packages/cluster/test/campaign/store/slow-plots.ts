@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 import { makePatient } from '../../slow-machines.js';
 
 /** The configured timeout, the pause of a quiet store, and a step of the simulation. */

@@ -1,4 +1,4 @@
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 
 const JUMPS_MS = [5_000, 3_600_000, 365 * 86_400_000].flatMap((byMs) => [byMs, -byMs]);
 /** A smaller change of a clock stays within the margins of the checks. */

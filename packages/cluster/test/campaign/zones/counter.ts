@@ -1,4 +1,4 @@
-import { pick, randomBelow } from '@konsul/runtime';
+import { pick, randomBelow } from '@konsul/runtime/internal';
 
 const LIMITS = { timeoutMs: 2_000 };
 

@@ -1,4 +1,4 @@
-import { pick, randomBelow, shuffle } from '@konsul/runtime';
+import { pick, randomBelow, shuffle } from '@konsul/runtime/internal';
 import { NOTICE_MS } from './checks.js';
 
 const RELAY_MS = 12_000;

@@ -1,4 +1,4 @@
-import { pick, randomBelow, seededRng, shuffle } from '@konsul/runtime';
+import { pick, randomBelow, seededRng, shuffle } from '@konsul/runtime/internal';
 import { simulatedStore } from '../../store/simulated-store.js';
 import { Checks } from './checks.js';
 import { Counter } from './counter.js';

@@ -1,7 +1,7 @@
 import { createAreaTransport } from '@konsul/area-transport';
-import { datacenterOfMember } from '@konsul/area-transport/core';
+import { datacenterOfMember } from '@konsul/area-transport/internal';
 import { type Hello, RpcError } from '@konsul/rpc';
-import { type Endpoint, formatEndpoint, type Metrics } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, type Metrics } from '@konsul/runtime/internal';
 import { createSerf, type Serf, type SerfMember } from '@konsul/serf';
 import { attachPool } from '../attach-pool.js';
 import type { ServerParts } from './parts.js';

@@ -1,5 +1,5 @@
 import { type CallContext, type MethodHandler, methodError } from '@konsul/rpc';
-import { labelEvent, wantsLabels } from '@konsul/runtime';
+import { labelEvent, wantsLabels } from '@konsul/runtime/internal';
 import { REACH_METHOD } from '../reach.js';
 import { LAST_RESORT_PREFIX, mapOf, servingMethods } from '../serving-methods.js';
 import { RELAY_PREFIX, RELAYED_PREFIX, unwrap, wrapError } from './envelope.js';

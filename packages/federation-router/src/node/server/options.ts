@@ -7,7 +7,7 @@ import {
   option,
   unknownOption,
   warnOnce,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { DATACENTER_NAME } from '../../core/advert.js';
 import { refuseOption } from '../../errors.js';
 import type { FederatedServerOptions } from '../../federated-server.js';

@@ -1,6 +1,12 @@
-import { datacenterOfMember } from '@konsul/area-transport/core';
+import { datacenterOfMember } from '@konsul/area-transport/internal';
 import { isRpcError, type TypedConnectionPool } from '@konsul/rpc';
-import { type Clock, formatEndpoint, type Logger, labelBody, wantsLabels } from '@konsul/runtime';
+import {
+  type Clock,
+  formatEndpoint,
+  type Logger,
+  labelBody,
+  wantsLabels,
+} from '@konsul/runtime/internal';
 import { isSerfError, type Serf, type SerfMember } from '@konsul/serf';
 
 /** Asks a server whether it lists the caller in their gossip pool. The answer is a {@link LinkState}. */

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { giveToStateMachine, noteApplied } from '../apply.js';
 import type { Entry } from '../entry.js';
 import type { AppliedInput, LoadedInput, LoadFailedInput } from '../input.js';

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import type { Entry, HardState } from '../../core/entry.js';
 import { ByteWriter } from '../../wire/byte-writer.js';
 import type { LogBatch, LogPosition } from '../raft-storage.js';

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { type OptionRule, option } from '@konsul/runtime';
+import { type OptionRule, option } from '@konsul/runtime/internal';
 import { ByteReader } from '../../wire/byte-reader.js';
 import { ByteWriter } from '../../wire/byte-writer.js';
 

@@ -1,4 +1,4 @@
-import { pick, randomBelow, seededRng } from '@konsul/runtime';
+import { pick, randomBelow, seededRng } from '@konsul/runtime/internal';
 import { VirtualDisk } from '@konsul/simulation';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

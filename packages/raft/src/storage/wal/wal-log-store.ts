@@ -12,7 +12,7 @@ import {
   option,
   type Rng,
   systemClock,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { isBytes, nameOf } from '../../bytes.js';
 import type { Entry, HardState } from '../../core/entry.js';
 import { isRaftError, RaftError, refuseOption } from '../../errors.js';

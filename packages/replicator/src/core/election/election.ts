@@ -1,4 +1,4 @@
-import { allMembers, type RaftStatus } from '@konsul/raft/core';
+import { allMembers, type RaftStatus } from '@konsul/raft/core/internal';
 import { compareClaims } from '../claim.js';
 import type { CoreParts } from '../core-parts.js';
 import type { Durability } from '../durability.js';

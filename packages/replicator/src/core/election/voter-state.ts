@@ -5,7 +5,7 @@ import {
   emptyConfiguration,
   type HardState,
   type SnapshotMetadata,
-} from '@konsul/raft/core';
+} from '@konsul/raft/core/internal';
 import type { Beat } from '../messages.js';
 
 /**

@@ -1,14 +1,14 @@
 import { isMalformed } from '@konsul/rpc/protobuf';
-import { labelBody, wantsLabels } from '@konsul/runtime';
+import { labelBody, wantsLabels } from '@konsul/runtime/internal';
 import { isSameClaim } from '../../core/claim.js';
 import { bytesAfter } from '../../core/flow/bytes-after.js';
 import type {
   ItemIndex,
-  Message,
   ReplicatorInput,
   RequestMessage,
   ResponseMessage,
 } from '../../core/index.js';
+import type { Message } from '../../core/messages.js';
 import { isInAgreement } from '../../core/record.js';
 import { isByGuest } from '../../core/secrecy.js';
 import { type Trailer, trailerOf, withTrailer } from '../../wire/trailer-codec.js';

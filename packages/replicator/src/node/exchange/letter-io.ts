@@ -1,6 +1,6 @@
 import type { Malformed } from '@konsul/rpc/protobuf';
 import type { Clock, Metrics } from '@konsul/runtime';
-import type { Message } from '../../core/index.js';
+import type { Message } from '../../core/messages.js';
 import type { ReplicationSource } from '../../store.js';
 import type { JoinGuard } from '../join-guard.js';
 import type { Route } from '../seal.js';

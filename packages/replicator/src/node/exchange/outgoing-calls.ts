@@ -1,16 +1,16 @@
 import { isMalformed } from '@konsul/rpc/protobuf';
-import { labelBody, wantsLabels } from '@konsul/runtime';
+import { labelBody, wantsLabels } from '@konsul/runtime/internal';
 import { ReceiveWindow } from '../../core/flow/receive-window.js';
 import { TransferMeter } from '../../core/flow/transfer-meter.js';
 import { WaitLimit } from '../../core/flow/wait-limit.js';
 import type {
   Beat,
-  Message,
   Pull,
   ReplicatorEffect,
   RequestMessage,
   ResponseMessage,
 } from '../../core/index.js';
+import type { Message } from '../../core/messages.js';
 import type { Peers } from '../../store.js';
 import { type Trailer, trailerOf, withTrailer } from '../../wire/trailer-codec.js';
 import { messageLabel } from '../labels.js';

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import type { RequestFrame, ResponseFrame } from '../frame.js';
 import { metadataBytes } from '../metadata.js';
 import type { CallProgress } from '../progress.js';

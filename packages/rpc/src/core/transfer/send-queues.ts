@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import type { RequestFrame, ResponseFrame } from '../frame.js';
 
 /** Small frames of one class form a burst while each follows the last within this time. */

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 
 /** The delay that a transfer may add to the queue of its link. */
 const TARGET_MS = 150;

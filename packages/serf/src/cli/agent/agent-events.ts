@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import type { MemberEventType } from '../../core/event.js';
 import type { SerfMember } from '../../core/member.js';
 import { type AgentEvent, titleOf } from '../../ipc/agent-event.js';

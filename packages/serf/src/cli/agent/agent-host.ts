@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { decodeText, machineAddresses } from '@konsul/runtime';
+import { decodeText, machineAddresses } from '@konsul/runtime/internal';
 import { replacePrivateFile } from './private-file.js';
 import type { ScriptProcess, ScriptRequest } from './script-process.js';
 import { startScript } from './script-process.js';

@@ -1,5 +1,5 @@
-import { suggestion } from '@konsul/runtime';
 import type { FlagSpec } from '@konsul/runtime/command-line';
+import { suggestion } from '@konsul/runtime/internal';
 import { SerfError } from '../../errors.js';
 import { reasonOf } from '../../ipc/reason-of.js';
 import type { AgentHost } from './agent-host.js';

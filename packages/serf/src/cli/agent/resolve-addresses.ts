@@ -1,5 +1,5 @@
-import { type Endpoint, parseEndpoint } from '@konsul/runtime';
-import { parseAddress, systemLookup } from '@konsul/swim';
+import { type Endpoint, parseEndpoint } from '@konsul/runtime/internal';
+import { parseAddress, systemLookup } from '@konsul/swim/internal';
 import { SerfError } from '../../errors.js';
 import { reasonOf } from '../../ipc/reason-of.js';
 import type { AgentHost } from './agent-host.js';

@@ -1,4 +1,4 @@
-import { escapeControls } from '@konsul/runtime';
+import { escapeControls } from '@konsul/runtime/internal';
 import type { SerfMember } from '../../core/member.js';
 import type { AgentEvent } from '../../ipc/agent-event.js';
 import { kindOf } from '../../ipc/agent-event.js';

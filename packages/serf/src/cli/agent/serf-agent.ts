@@ -1,5 +1,10 @@
 import { availableParallelism, cpus } from 'node:os';
-import { type Clock, createTcpTransport, type Endpoint, formatEndpoint } from '@konsul/runtime';
+import {
+  type Clock,
+  createTcpTransport,
+  type Endpoint,
+  formatEndpoint,
+} from '@konsul/runtime/internal';
 import type { Keyring } from '@konsul/swim';
 import type { SerfCodec } from '../../core/codec.js';
 import type { Tags } from '../../core/messages.js';

@@ -1,4 +1,4 @@
-import { escapeControls } from '@konsul/runtime';
+import { escapeControls } from '@konsul/runtime/internal';
 import { SerfError } from '../../errors.js';
 import type { IpcStats } from '../../ipc/ipc-response.js';
 import { ask, requireWords } from '../attempt.js';

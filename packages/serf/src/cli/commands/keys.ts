@@ -1,5 +1,5 @@
-import { escapeControls } from '@konsul/runtime';
-import { type FlagValues, formatTable } from '@konsul/runtime/command-line';
+import { type FlagValues, formatTable } from '@konsul/runtime/command-line/internal';
+import { escapeControls } from '@konsul/runtime/internal';
 import { SerfError } from '../../errors.js';
 import type { IpcClient } from '../../ipc/ipc-client.js';
 import type { IpcRequest } from '../../ipc/ipc-request.js';

@@ -1,6 +1,6 @@
-import { escapeControls, formatEndpoint } from '@konsul/runtime';
-import { formatTable } from '@konsul/runtime/command-line';
-import { formatAddress } from '@konsul/swim';
+import { formatTable } from '@konsul/runtime/command-line/internal';
+import { escapeControls, formatEndpoint } from '@konsul/runtime/internal';
+import { formatAddress } from '@konsul/swim/internal';
 import type { IpcMember } from '../../ipc/ipc-response.js';
 import { ask, parsePairs, requireWords } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';

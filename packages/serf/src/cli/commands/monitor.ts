@@ -1,4 +1,4 @@
-import { escapeControls } from '@konsul/runtime';
+import { escapeControls } from '@konsul/runtime/internal';
 import type { IpcRecord } from '../../ipc/ipc-response.js';
 import { attempt, requireWords } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';

@@ -1,5 +1,5 @@
-import { escapeControls } from '@konsul/runtime';
 import type { FlagValues } from '@konsul/runtime/command-line';
+import { escapeControls } from '@konsul/runtime/internal';
 import { SerfError } from '../../errors.js';
 import type { IpcClient } from '../../ipc/ipc-client.js';
 import type { IpcQueryRequest } from '../../ipc/ipc-request.js';

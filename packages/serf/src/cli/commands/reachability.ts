@@ -1,4 +1,4 @@
-import { escapeControls } from '@konsul/runtime';
+import { escapeControls } from '@konsul/runtime/internal';
 import type { IpcQueryRequest } from '../../ipc/ipc-request.js';
 import { ask, requireWords } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';

@@ -1,4 +1,4 @@
-import { escapeControls } from '@konsul/runtime';
+import { escapeControls } from '@konsul/runtime/internal';
 import { type Coordinate, distanceSeconds } from '../../core/coordinate.js';
 import { SerfError } from '../../errors.js';
 import type { IpcClient } from '../../ipc/ipc-client.js';

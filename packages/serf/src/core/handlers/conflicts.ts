@@ -1,4 +1,4 @@
-import { isSameAddress, type Member } from '@konsul/swim/core';
+import { isSameAddress, type Member } from '@konsul/swim/core/internal';
 import type { SerfContext } from '../context.js';
 import type { QueryReply } from '../effect.js';
 import type { EventPipeline } from '../event-pipeline.js';

@@ -1,4 +1,4 @@
-import type { Deadline } from '@konsul/runtime/core';
+import type { Deadline } from '@konsul/runtime/core/internal';
 import type { CommandId } from '@konsul/swim/core';
 import type { SerfContext, SerfTimer } from '../context.js';
 import type { EventPipeline } from '../event-pipeline.js';

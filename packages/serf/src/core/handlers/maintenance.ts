@@ -1,4 +1,4 @@
-import { randomBetween, randomRatio, shuffle } from '@konsul/runtime/core';
+import { randomBetween, randomRatio, shuffle } from '@konsul/runtime/core/internal';
 import type { BroadcastKind } from '../broadcasts.js';
 import type { SerfContext } from '../context.js';
 import type { MemberRecord } from '../member-table.js';

@@ -1,5 +1,5 @@
-import { type Endpoint, shuffle } from '@konsul/runtime/core';
-import { formatAddress, isSameAddress } from '@konsul/swim/core';
+import { type Endpoint, shuffle } from '@konsul/runtime/core/internal';
+import { formatAddress, isSameAddress } from '@konsul/swim/core/internal';
 import type { SerfContext } from '../context.js';
 import type { MemberRecord } from '../member-table.js';
 import type { QueryMessage, QueryResponseMessage, RelayMessage } from '../messages.js';

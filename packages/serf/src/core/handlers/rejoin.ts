@@ -4,7 +4,7 @@ import {
   randomBetween,
   randomRatio,
   shuffle,
-} from '@konsul/runtime/core';
+} from '@konsul/runtime/core/internal';
 import type { SerfContext } from '../context.js';
 import type { SnapshotLog } from '../snapshot-log.js';
 import type { Intents } from './intents.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
 import { policyNames, roleNames } from '../../name-lists.js';

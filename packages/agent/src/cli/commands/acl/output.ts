@@ -1,4 +1,4 @@
-import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
 import { jsonText } from '../../json-output.js';

@@ -1,5 +1,10 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags, type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import {
+  booleanFlags,
+  type FlagSpec,
+  listFlags,
+  valueFlags,
+} from '@konsul/runtime/command-line/internal';
 import { readRules } from '../../../features/access/acl/rules/read-rules.js';
 import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';

@@ -1,4 +1,4 @@
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';

@@ -1,5 +1,10 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags, formatTable, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import {
+  booleanFlags,
+  formatTable,
+  listFlags,
+  valueFlags,
+} from '@konsul/runtime/command-line/internal';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';

@@ -1,4 +1,4 @@
-import { compareClaims } from '@konsul/replicator/core';
+import { compareClaims } from '@konsul/replicator/core/internal';
 import { NO_FORCED_TEST_COPY } from '../datacenter/test-copy.js';
 import type { Member } from './member.js';
 import { unionsOf } from './rival-federations.js';

@@ -1,4 +1,4 @@
-import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
+import { booleanFlags, formatTable } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { kindNamed, kindNames } from '../../../features/mesh/config-entries/kinds.js';
 import { REGION_KIND } from '../../../features/mesh/config-entries/region-entry.js';

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
-import { jsonMistakeOffset, placeInText } from '@konsul/runtime/core';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
+import { jsonMistakeOffset, placeInText } from '@konsul/runtime/core/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';

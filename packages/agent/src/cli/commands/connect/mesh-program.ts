@@ -1,14 +1,14 @@
 import { createServer, type Server } from 'node:http';
 import type { AgentApi } from '@konsul/discovery';
 import type { MeshWorld } from '@konsul/mesh';
-import { type Place, parsePlace } from '@konsul/mesh/core';
-import { parseGoDurationMs, systemClock } from '@konsul/runtime';
+import { type Place, parsePlace } from '@konsul/mesh/core/internal';
 import {
   booleanFlags,
   type FlagSpec,
   type FlagValues,
   valueFlags,
-} from '@konsul/runtime/command-line';
+} from '@konsul/runtime/command-line/internal';
+import { parseGoDurationMs, systemClock } from '@konsul/runtime/internal';
 import { AgentError } from '../../../errors.js';
 import { createAgentLogger } from '../../../telemetry/agent-logger.js';
 import { MetricsSink } from '../../../telemetry/metrics-sink.js';

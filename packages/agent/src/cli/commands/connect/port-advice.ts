@@ -1,4 +1,4 @@
-import type { ProxyPlan, Upstream } from '@konsul/mesh/core';
+import type { ProxyPlan, Upstream } from '@konsul/mesh/core/internal';
 import { AgentError } from '../../../errors.js';
 
 /** Node's error for a port or Unix socket that cannot be opened. */

@@ -1,11 +1,11 @@
-import type { Inbound, ProxyPlan, Upstream } from '@konsul/mesh/core';
+import type { Inbound, ProxyPlan, Upstream } from '@konsul/mesh/core/internal';
 import {
   booleanFlags,
   type FlagSpec,
   type FlagValues,
   listFlags,
   valueFlags,
-} from '@konsul/runtime/command-line';
+} from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
 import { placeOf } from './mesh-program.js';

@@ -1,7 +1,12 @@
 import type * as api from '@konsul/client/api';
-import { FollowedValue } from '@konsul/discovery';
-import { ownDatacenterOf, type SidecarProxy } from '@konsul/mesh';
-import { listenerFields, type ProxyPlan, placeText, planOfRegistration } from '@konsul/mesh/core';
+import { FollowedValue } from '@konsul/discovery/internal';
+import {
+  listenerFields,
+  type ProxyPlan,
+  placeText,
+  planOfRegistration,
+} from '@konsul/mesh/core/internal';
+import { ownDatacenterOf, type SidecarProxy } from '@konsul/mesh/internal';
 import { AgentError } from '../../../errors.js';
 import { asDaemon } from '../../as-daemon.js';
 import { attempt, refuseMore } from '../../attempt.js';

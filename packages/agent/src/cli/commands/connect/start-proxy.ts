@@ -1,7 +1,7 @@
 import { isDiscoveryError } from '@konsul/discovery';
 import { type MeshWorld, SidecarProxy, type SidecarProxyOptions } from '@konsul/mesh';
-import type { ProxyPlan } from '@konsul/mesh/core';
-import { randomBetween } from '@konsul/runtime';
+import type { ProxyPlan } from '@konsul/mesh/core/internal';
+import { randomBetween } from '@konsul/runtime/core';
 import { apiErrorOf } from '../../attempt.js';
 import type { CliHost, CommandContext } from '../../command.js';
 

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { usuallyUnbatched } from '@konsul/replicator/core';
+import { usuallyUnbatched } from '@konsul/replicator/core/internal';
 import type { CommandClient } from '../../http-client.js';
 
 /**

@@ -1,4 +1,4 @@
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { apiErrorOf, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { VOTERS_MIN } from '@konsul/replicator/core';
+import { VOTERS_MIN } from '@konsul/replicator/core/internal';
 import type { CliCommand } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import {

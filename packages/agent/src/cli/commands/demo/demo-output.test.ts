@@ -1,4 +1,4 @@
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { decode, encode } from 'dns-packet';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import type { Clock } from '@konsul/runtime';
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
 import { type Answer, type DecodedPacket, decode, encode } from 'dns-packet';
 
 /** A query to a name server. */

@@ -1,5 +1,5 @@
 import type { Clock } from '@konsul/runtime';
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
 import { formatSeconds, type Screen } from './screen.js';
 
 /** The state of a starting process. */

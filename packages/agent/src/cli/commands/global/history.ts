@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { formatTable, valueFlags } from '@konsul/runtime/command-line';
+import { formatTable, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags, durableFlags } from '../../client-flags.js';

@@ -4,7 +4,7 @@ import {
   type FlagValues,
   formatTable,
   listFlags,
-} from '@konsul/runtime/command-line';
+} from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags, writeFlags } from '../../client-flags.js';

@@ -1,4 +1,4 @@
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError, isAgentError } from '../../../errors.js';
 import { attempt, unchecked } from '../../attempt.js';
 import { writeFlags } from '../../client-flags.js';

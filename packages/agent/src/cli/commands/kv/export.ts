@@ -1,5 +1,5 @@
 import { isApiError } from '@konsul/client/fetch';
-import { booleanFlags } from '@konsul/runtime/command-line';
+import { booleanFlags } from '@konsul/runtime/command-line/internal';
 import { anonymousToken } from '../../../features/access/acl/built-in.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';

@@ -1,5 +1,5 @@
 import type { Buffer } from 'node:buffer';
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { parseJsonDocument } from '../../../config/json-document.js';
 import { AgentError, isAgentError } from '../../../errors.js';
 import { copyInRefusal } from '../../../features/data/mirrors/refusal.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { backoffMs } from '@konsul/runtime';
-import { booleanFlags, FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, FlagValues, valueFlags } from '@konsul/runtime/command-line/internal';
+import { backoffMs } from '@konsul/runtime/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';

@@ -1,4 +1,4 @@
-import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { writeFlags } from '../../client-flags.js';

@@ -1,4 +1,4 @@
-import { type BlockingParameters, blockingQuery } from '@konsul/client/fetch';
+import { type BlockingParameters, blockingQuery } from '@konsul/client/fetch/internal';
 import type { ApiKvPair } from '../kv/pair.js';
 import { type LockKeys, WAIT_MS } from './lock-keys.js';
 import type { LockWorld } from './lock-session.js';

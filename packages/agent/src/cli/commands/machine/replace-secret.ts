@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { parseGoDurationMs } from '@konsul/runtime';
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';

@@ -1,4 +1,4 @@
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
 import { isAgentError } from '../../../errors.js';
 import { openConsulImage } from '../../../features/operations/snapshots/archive.js';
 import { attempt } from '../../attempt.js';

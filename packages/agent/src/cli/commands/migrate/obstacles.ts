@@ -1,4 +1,4 @@
-import { ignoredByAllProxies, type RegisteredProxy } from '@konsul/mesh/core';
+import { ignoredByAllProxies, type RegisteredProxy } from '@konsul/mesh/core/internal';
 import type { NodeService } from '../../../features/data/catalog/model.js';
 import { agentServiceView } from '../../../features/data/catalog/service-view.js';
 import { serviceTable } from '../../../features/data/catalog/table.js';

@@ -1,5 +1,5 @@
-import { decodeText } from '@konsul/runtime';
-import { FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { FlagValues, valueFlags } from '@konsul/runtime/command-line/internal';
+import { decodeText } from '@konsul/runtime/internal';
 import { AgentError } from '../../../errors.js';
 import { GLOBAL_PREFIX } from '../../../features/data/kv/global-keys.js';
 import { attempt } from '../../attempt.js';

@@ -1,4 +1,4 @@
-import { booleanFlags } from '@konsul/runtime/command-line';
+import { booleanFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { awaitsAcceptance } from '../../../features/data/mirrors/definition.js';
 import { attempt } from '../../attempt.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
 import { shortDuration } from '../../../config/schema/short-duration.js';
 import { isChurn } from '../../../features/data/mirrors/quota.js';
 import { REGION_REFUSAL } from '../../../request/access-rule.js';

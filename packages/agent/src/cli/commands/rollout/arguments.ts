@@ -1,11 +1,11 @@
 import type * as api from '@konsul/client/api';
-import { parseGoDuration } from '@konsul/runtime';
 import {
   type FlagSpec,
   type FlagValues,
   listFlags,
   valueFlags,
-} from '@konsul/runtime/command-line';
+} from '@konsul/runtime/command-line/internal';
+import { parseGoDuration } from '@konsul/runtime/internal';
 import { AgentError } from '../../../errors.js';
 import { refuseMore } from '../../attempt.js';
 

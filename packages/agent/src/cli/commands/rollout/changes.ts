@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type * as api from '@konsul/client/api';
-import { type FlagSpec, listFlags } from '@konsul/runtime/command-line';
+import { type FlagSpec, listFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt, unchecked } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';

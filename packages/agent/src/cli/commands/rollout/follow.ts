@@ -1,4 +1,4 @@
-import { type BlockingParameters, blockingQuery, isApiError } from '@konsul/client/fetch';
+import { type BlockingParameters, blockingQuery, isApiError } from '@konsul/client/fetch/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';

@@ -1,6 +1,6 @@
 import { Buffer, isUtf8 } from 'node:buffer';
 import type * as api from '@konsul/client/api';
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
 
 const VALUE_LENGTH_MAX = 60;
 const NAMES_SHOWN_MAX = 3;

@@ -1,4 +1,4 @@
-import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
+import { booleanFlags, formatTable } from '@konsul/runtime/command-line/internal';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';

@@ -1,6 +1,6 @@
 import { randomUUID, X509Certificate } from 'node:crypto';
 import type { Rng } from '@konsul/runtime';
-import { randomKey } from '@konsul/runtime/command-line';
+import { randomKey } from '@konsul/runtime/command-line/internal';
 import { createAgentAuthority, type Days } from '../../../certificates/agent-certificates.js';
 import { lifeOf } from '../../../certificates/certificate-chain.js';
 import { createDatacenterAuthority } from '../../../certificates/datacenter-authority.js';

@@ -1,4 +1,4 @@
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
 import type { CliCommand } from '../../command.js';
 import { secretsOf } from './datacenter-files.js';
 import { readPrimary, refuse } from './file-options.js';

@@ -1,6 +1,6 @@
 // Reads and replaces the gossip keys of the pools of the agent's own datacenter.
 import type * as api from '@konsul/client/api';
-import { randomKey } from '@konsul/runtime/command-line';
+import { randomKey } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { listNames } from '../../../features/agent-findings.js';
 import { attempt } from '../../attempt.js';

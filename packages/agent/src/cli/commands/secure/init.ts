@@ -1,4 +1,4 @@
-import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { refuseMore } from '../../attempt.js';
 import type { CliCommand } from '../../command.js';

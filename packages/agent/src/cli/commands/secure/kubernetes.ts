@@ -1,4 +1,4 @@
-import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { isForbidden, KubernetesApi } from '../../../clouds/kubernetes-api.js';
 import { ownMachine } from '../../../clouds/own-machine.js';
 import { inspectSecurityFile } from '../../../config/security-file.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import type { SecurityFile } from '../../../config/security-file-fields.js';
 import { agentPolicy } from '../../../features/access/acl/built-in.js';
 import { attempt } from '../../attempt.js';

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import type { Days } from '../../../certificates/agent-certificates.js';
 import { lifeOf } from '../../../certificates/certificate-chain.js';
 import type { SecurityFile } from '../../../config/security-file-fields.js';

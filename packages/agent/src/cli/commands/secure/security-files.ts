@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Rng } from '@konsul/runtime';
-import { randomKey } from '@konsul/runtime/command-line';
+import { randomKey } from '@konsul/runtime/command-line/internal';
 import {
   createAgentAuthority,
   createAgentCertificate,

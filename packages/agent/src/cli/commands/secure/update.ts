@@ -1,4 +1,4 @@
-import { booleanFlags, listFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, listFlags } from '@konsul/runtime/command-line/internal';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { refuse } from './file-options.js';

@@ -4,7 +4,7 @@ import {
   type FlagValues,
   formatTable,
   valueFlags,
-} from '@konsul/runtime/command-line';
+} from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';

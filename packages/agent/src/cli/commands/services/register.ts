@@ -1,4 +1,4 @@
-import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import type { ConfiguredService, ConfiguredServiceAddress } from '../../../config/definitions.js';
 import { fieldsOf } from '../../../config/plain-fields.js';
 import { serviceFields } from '../../../config/service-fields.js';

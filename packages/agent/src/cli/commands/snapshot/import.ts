@@ -1,5 +1,5 @@
-import { formatGoDuration, parseGoDurationMs } from '@konsul/runtime';
-import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line/internal';
+import { formatGoDuration, parseGoDurationMs } from '@konsul/runtime/internal';
 import { AgentError } from '../../../errors.js';
 import type {
   ConvertedRow,

@@ -1,4 +1,4 @@
-import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import {
   type Image,

@@ -1,5 +1,5 @@
 import { join, parse } from 'node:path';
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
 import { type ArchiveError, openImage } from '../../../features/operations/snapshots/archive.js';
 import { attempt } from '../../attempt.js';

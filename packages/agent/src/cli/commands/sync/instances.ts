@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import { serviceDnsWarning } from '../../../config/dns-name.js';
 import { meta as metaKind } from '../../../config/schema/definition-keys.js';
 import { SERVER_SERVICE } from '../../../features/data/catalog/reserved-names.js';

@@ -1,6 +1,11 @@
 import { setMaxListeners } from 'node:events';
-import { parseGoDurationMs } from '@konsul/runtime';
-import { booleanFlags, type FlagValues, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import {
+  booleanFlags,
+  type FlagValues,
+  listFlags,
+  valueFlags,
+} from '@konsul/runtime/command-line/internal';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { KubernetesApi } from '../../../clouds/kubernetes-api.js';
 import type { WaitWhileBusy } from '../../../clouds/kubernetes-list.js';
 import { ownMachine } from '../../../clouds/own-machine.js';

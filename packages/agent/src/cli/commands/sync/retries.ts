@@ -1,4 +1,4 @@
-import { backoffMs, type Rng } from '@konsul/runtime';
+import { backoffMs, type Rng } from '@konsul/runtime/internal';
 import { KubernetesError } from '../../../clouds/kubernetes-api.js';
 import { AgentError } from '../../../errors.js';
 import type { CliHost } from '../../command.js';

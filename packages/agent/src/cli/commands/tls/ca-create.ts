@@ -1,4 +1,4 @@
-import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import { refuseMore } from '../../attempt.js';
 import type { CliCommand } from '../../command.js';
 import { readDays, readDomain } from './days.js';

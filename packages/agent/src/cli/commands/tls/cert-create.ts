@@ -1,5 +1,10 @@
 import { isIP } from 'node:net';
-import { booleanFlags, type FlagValues, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import {
+  booleanFlags,
+  type FlagValues,
+  listFlags,
+  valueFlags,
+} from '@konsul/runtime/command-line/internal';
 import type { AgentIdentity, AgentRole } from '../../../certificates/agent-certificates.js';
 import { readCertificate } from '../../../certificates/read-certificate.js';
 import { DATACENTER_NAME, DATACENTER_NAME_WORDS } from '../../../config/datacenter-name.js';

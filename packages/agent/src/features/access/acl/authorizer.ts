@@ -1,4 +1,4 @@
-import { syncedVersionOf } from '@konsul/replicator/core';
+import { syncedVersionOf } from '@konsul/replicator/core/internal';
 import type { AclDemand, AclPermissions, AclResource } from '../../../request/access-rule.js';
 import type { Authorizer } from '../../../request/authorizer.js';
 import { RequestError } from '../../../request/request-error.js';

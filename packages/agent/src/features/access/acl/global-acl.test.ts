@@ -1,5 +1,5 @@
-import type { Message } from '@konsul/replicator/core';
-import { messageCodec, sealedCodec } from '@konsul/replicator/wire';
+import type { Message } from '@konsul/replicator/core/internal';
+import { messageCodec, sealedCodec } from '@konsul/replicator/wire/internal';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { StateLog } from '../../../../test/support/state-log.js';
 import { treeOf } from '../../../store/state.js';

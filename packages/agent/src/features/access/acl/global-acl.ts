@@ -1,4 +1,4 @@
-import { itemKinds } from '@konsul/replicator/core';
+import { itemKinds } from '@konsul/replicator/core/internal';
 import type { AclPermissions } from '../../../request/access-rule.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { recordKind } from '../../global/federation/record-kind.js';

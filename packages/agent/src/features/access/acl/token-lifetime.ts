@@ -1,4 +1,4 @@
-import { formatGoDuration } from '@konsul/runtime/core';
+import { formatGoDuration } from '@konsul/runtime/core/internal';
 import type { TokenDefinition } from './model.js';
 
 export const LIFETIME_MIN_MS: number = 60_000;

@@ -9,7 +9,7 @@ import {
   type RoleAction,
   type RoleOutcome,
   type WriteOperation,
-} from '@konsul/replicator/core';
+} from '@konsul/replicator/core/internal';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { isMalformed } from '../../../store/codec.js';
 import { writtenFormatIn } from '../../../store/log-format.js';

@@ -1,4 +1,4 @@
-import { formatGoDuration } from '@konsul/runtime/core';
+import { formatGoDuration } from '@konsul/runtime/core/internal';
 import { compileFilter } from '../../../kit/filter/filter-expression.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';

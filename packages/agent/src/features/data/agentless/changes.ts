@@ -1,4 +1,4 @@
-import { unreachable } from '@konsul/runtime/core';
+import { unreachable } from '@konsul/runtime/core/internal';
 import { tableKey } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { ensureCheck } from '../catalog/checks.js';

@@ -1,4 +1,4 @@
-import { oneOf, required } from '@konsul/rpc/protobuf';
+import { oneOf, required } from '@konsul/rpc/protobuf/internal';
 import type { CheckRegistration } from '../../../config/definitions.js';
 import { demandAll } from '../../../kit/access-rules.js';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';

@@ -1,4 +1,4 @@
-import { type Deadline, DeadlineQueue } from '@konsul/runtime/core';
+import { type Deadline, DeadlineQueue } from '@konsul/runtime/core/internal';
 import { type Instance, isTtl } from './model.js';
 
 /** Fewer addresses that fall silent together are taken for dead. */

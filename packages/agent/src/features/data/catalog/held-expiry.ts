@@ -1,4 +1,4 @@
-import { utf8Length } from '@konsul/runtime/core';
+import { utf8Length } from '@konsul/runtime/core/internal';
 import { isAgentlessNode } from './agentless-nodes.js';
 import type { CheckDefinition, NodeDefinition } from './model.js';
 

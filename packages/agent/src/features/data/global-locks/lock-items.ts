@@ -1,4 +1,4 @@
-import { itemKinds, type Version, type WriteOperation } from '@konsul/replicator/core';
+import { itemKinds, type Version, type WriteOperation } from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
 import { type State, treeOf } from '../../../store/state.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { parseGoDurationMs } from '@konsul/runtime';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { LOG_ENTRY_BYTES_MAX } from '../../../config/cross-checks.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';

@@ -1,4 +1,4 @@
-import { itemKinds } from '@konsul/replicator/core';
+import { itemKinds } from '@konsul/replicator/core/internal';
 import { type ByteString, isByteString } from '../../../store/byte-string.js';
 import type { GlobalKind } from '../../global-kind.js';
 import { deleteKv, deleteKvTree, setKv, unlockAll } from './pairs.js';

@@ -1,4 +1,4 @@
-import { hasElections, itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { hasElections, itemKinds, type WriteOperation } from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type Command, defineCommand } from '../../../store/command.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';

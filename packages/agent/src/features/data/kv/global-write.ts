@@ -1,4 +1,4 @@
-import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { itemKinds, type WriteOperation } from '@konsul/replicator/core/internal';
 import type { GlobalRule } from '../../global-rule.js';
 import type { KvCommand } from './commands.js';
 import { GLOBAL_PREFIX, globalValue } from './global-keys.js';

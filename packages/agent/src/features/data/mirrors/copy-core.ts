@@ -1,4 +1,4 @@
-import { backoffMs, type ProtocolCore } from '@konsul/runtime/core';
+import { backoffMs, type ProtocolCore } from '@konsul/runtime/core/internal';
 import { hasAdoptedKeys } from './adoption.js';
 import type { PrefixSummary } from './changes.js';
 import type { KeyChange } from './commands.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { parseGoDuration } from '@konsul/runtime';
+import { parseGoDuration } from '@konsul/runtime/internal';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {

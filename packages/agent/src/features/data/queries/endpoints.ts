@@ -1,4 +1,4 @@
-import { shuffle } from '@konsul/runtime/core';
+import { shuffle } from '@konsul/runtime/core/internal';
 import { demandAll, listOf } from '../../../kit/access-rules.js';
 import { type NameRequest, nameRequestCodec, outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';

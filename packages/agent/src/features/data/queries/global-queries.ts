@@ -1,4 +1,4 @@
-import { itemKinds } from '@konsul/replicator/core';
+import { itemKinds } from '@konsul/replicator/core/internal';
 import { recordKind } from '../../global/federation/record-kind.js';
 import type { GlobalKind } from '../../global-kind.js';
 import {

@@ -1,4 +1,4 @@
-import { randomUuid } from '@konsul/runtime';
+import { randomUuid } from '@konsul/runtime/internal';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { done, json, text, withHeaders } from '../../../kit/http/api-response.js';

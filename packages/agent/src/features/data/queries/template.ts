@@ -1,4 +1,4 @@
-import { compileCapturingPattern } from '@konsul/serf/core';
+import { compileCapturingPattern } from '@konsul/runtime/core/internal';
 import { eachField } from '../../../config/plain-fields.js';
 import {
   type PreparedQuery,

@@ -1,4 +1,4 @@
-import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { itemKinds, type WriteOperation } from '@konsul/replicator/core/internal';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { globalValue } from '../kv/global-keys.js';
 import { publish, refuseElsewhere } from '../kv/global-locks.js';

@@ -4,7 +4,7 @@ import {
   type RoleAction,
   type RoleCommand,
   type WriteOperation,
-} from '@konsul/replicator/core';
+} from '@konsul/replicator/core/internal';
 import { commandCodec } from '@konsul/replicator/wire';
 import { type Codec, codecOf, isMalformed } from '../../../store/codec.js';
 import { type Command, defineCommand } from '../../../store/command.js';

@@ -3,7 +3,7 @@ import {
   isByGuest,
   isMalformed,
   sealedCodec,
-} from '@konsul/replicator/wire';
+} from '@konsul/replicator/wire/internal';
 import { demandAll } from '../../../kit/access-rules.js';
 import {
   type NoRequest,

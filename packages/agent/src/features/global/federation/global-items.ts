@@ -6,7 +6,7 @@ import {
   type ItemHead,
   type ItemReader,
   type Version,
-} from '@konsul/replicator/core';
+} from '@konsul/replicator/core/internal';
 import type { TreeEntry } from '@konsul/runtime/tree';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';

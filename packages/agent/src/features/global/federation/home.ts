@@ -1,4 +1,4 @@
-import { homeOf } from '@konsul/replicator/core';
+import { homeOf } from '@konsul/replicator/core/internal';
 import type { State } from '../../../store/state.js';
 import { roleOf } from './table.js';
 

@@ -1,4 +1,9 @@
-import { type Digest, digestOf, isSameVersion, type Version } from '@konsul/replicator/core';
+import {
+  type Digest,
+  digestOf,
+  isSameVersion,
+  type Version,
+} from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../store/byte-string.js';
 
 /**

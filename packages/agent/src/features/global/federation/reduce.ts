@@ -8,7 +8,7 @@ import {
   type RoleState,
   reduceRole,
   type Version,
-} from '@konsul/replicator/core';
+} from '@konsul/replicator/core/internal';
 import { writtenFormatIn } from '../../../store/log-format.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { GlobalKind } from '../../global-kind.js';

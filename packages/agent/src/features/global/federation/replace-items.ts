@@ -1,4 +1,4 @@
-import { type Item, isSameVersion } from '@konsul/replicator/core';
+import { type Item, isSameVersion } from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { GlobalKind } from '../../global-kind.js';

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { itemKinds } from '@konsul/replicator/core';
+import { itemKinds } from '@konsul/replicator/core/internal';
 import { describe, expect, test } from 'vitest';
 import { globalValue } from '../../data/kv/global-keys.js';
 import { globalKinds } from '../../registry.js';

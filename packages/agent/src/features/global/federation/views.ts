@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { formatGoDuration } from '@konsul/runtime';
+import { formatGoDuration } from '@konsul/runtime/internal';
 import { flagsView } from '../../../kit/plain-views.js';
 import { fromByteString } from '../../../store/byte-string.js';
 import type { GlobalKind } from '../../global-kind.js';

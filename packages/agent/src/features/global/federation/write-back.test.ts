@@ -1,4 +1,4 @@
-import { itemKinds } from '@konsul/replicator/core';
+import { itemKinds } from '@konsul/replicator/core/internal';
 import { beforeEach, expect, test } from 'vitest';
 import { StateLog } from '../../../../test/support/state-log.js';
 import { StateTransaction } from '../../../store/state-transaction.js';

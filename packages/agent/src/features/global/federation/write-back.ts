@@ -1,4 +1,8 @@
-import { compareVersions, isSameValue, type WriteOperation } from '@konsul/replicator/core';
+import {
+  compareVersions,
+  isSameValue,
+  type WriteOperation,
+} from '@konsul/replicator/core/internal';
 import type { Codec } from '../../../store/codec.js';
 import { count, flag, many, messageCodec, text } from '../../../store/message.js';
 import { type State, treeOf } from '../../../store/state.js';

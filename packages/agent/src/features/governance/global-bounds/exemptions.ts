@@ -1,4 +1,4 @@
-import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { itemKinds, type WriteOperation } from '@konsul/replicator/core/internal';
 import { isMalformed } from '../../../store/codec.js';
 import type { State } from '../../../store/state.js';
 import { managementPolicy } from '../../access/acl/built-in.js';

@@ -1,4 +1,4 @@
-import { isSameValue, type WriteOperation } from '@konsul/replicator/core';
+import { isSameValue, type WriteOperation } from '@konsul/replicator/core/internal';
 import type { AclDemand } from '../../../request/access-rule.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import type { ByteString } from '../../../store/byte-string.js';

@@ -1,4 +1,4 @@
-import { type Item, isSameValue, itemKinds } from '@konsul/replicator/core';
+import { type Item, isSameValue, itemKinds } from '@konsul/replicator/core/internal';
 import type { TreeEntry } from '@konsul/runtime/tree';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';

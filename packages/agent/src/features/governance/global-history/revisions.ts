@@ -1,4 +1,4 @@
-import { digestOf } from '@konsul/replicator/core';
+import { digestOf } from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type Change, changeKey, type Stamp } from './table.js';
 

@@ -1,4 +1,4 @@
-import { type Item, itemKinds } from '@konsul/replicator/core';
+import { type Item, itemKinds } from '@konsul/replicator/core/internal';
 import { demand } from '../../../store/message.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';

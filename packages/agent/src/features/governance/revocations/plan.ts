@@ -1,4 +1,9 @@
-import { type Item, itemKinds, type Version, type WriteOperation } from '@konsul/replicator/core';
+import {
+  type Item,
+  itemKinds,
+  type Version,
+  type WriteOperation,
+} from '@konsul/replicator/core/internal';
 import type { State } from '../../../store/state.js';
 import { globalItemsOf, stateReader } from '../../global/federation/global-items.js';
 import { globalKindsOf } from '../../global/federation/kinds.js';

@@ -1,4 +1,4 @@
-import { itemKinds, type Run, type TakeOver } from '@konsul/replicator/core';
+import { itemKinds, type Run, type TakeOver } from '@konsul/replicator/core/internal';
 import { expect, test } from 'vitest';
 import { emptyState } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';

@@ -6,7 +6,7 @@ import {
   newestLostWrite,
   type TakeOver,
   type Version,
-} from '@konsul/replicator/core';
+} from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { State } from '../../../store/state.js';
 import { GLOBAL_POLICIES, GLOBAL_ROLES, GLOBAL_TOKENS } from '../../access/acl/table.js';

@@ -1,4 +1,4 @@
-import { type Item, isSameVersion, type Version } from '@konsul/replicator/core';
+import { type Item, isSameVersion, type Version } from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../store/byte-string.js';
 import { isMalformed } from '../../../store/codec.js';
 import { writtenFormatIn } from '../../../store/log-format.js';

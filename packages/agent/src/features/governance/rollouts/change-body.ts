@@ -1,4 +1,4 @@
-import { type Rng, randomUuid } from '@konsul/runtime';
+import { type Rng, randomUuid } from '@konsul/runtime/internal';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import type { Requester, RequestOptions } from '../../../request/requester.js';

@@ -1,4 +1,4 @@
-import { isSameValue, type WriteOperation } from '@konsul/replicator/core';
+import { isSameValue, type WriteOperation } from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { State } from '../../../store/state.js';
 import { globalItemsOf } from '../../global/federation/global-items.js';

@@ -1,4 +1,4 @@
-import { isSameValue, type Version, type WriteOperation } from '@konsul/replicator/core';
+import { isSameValue, type Version, type WriteOperation } from '@konsul/replicator/core/internal';
 import type { State } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
 import { globalItemsOf } from '../../global/federation/global-items.js';

@@ -1,4 +1,4 @@
-import { isSameValue, isSameVersion } from '@konsul/replicator/core';
+import { isSameValue, isSameVersion } from '@konsul/replicator/core/internal';
 import type { GlobalItems } from '../../global/federation/global-items.js';
 import { describeItem } from './item-types.js';
 import type { RolloutChange } from './model.js';

@@ -3,7 +3,7 @@ import {
   isSameValue,
   itemKinds,
   type WriteOperation,
-} from '@konsul/replicator/core';
+} from '@konsul/replicator/core/internal';
 import { isMalformed } from '../../../store/codec.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { globalItemsOf } from '../../global/federation/global-items.js';

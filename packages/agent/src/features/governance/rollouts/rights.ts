@@ -1,4 +1,4 @@
-import { covers, isSameVersion, type WriteOperation } from '@konsul/replicator/core';
+import { covers, isSameVersion, type WriteOperation } from '@konsul/replicator/core/internal';
 import type { AclDemand, AclPermissions } from '../../../request/access-rule.js';
 import type { State } from '../../../store/state.js';
 import { isSame } from '../../../store/structural-equality.js';

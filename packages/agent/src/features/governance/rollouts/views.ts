@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { formatGoDuration } from '@konsul/runtime';
+import { formatGoDuration } from '@konsul/runtime/internal';
 import { fromByteString } from '../../../store/byte-string.js';
 import { kindOf } from '../../global/federation/replace-items.js';
 import { changeableKinds, itemTypeOf } from './item-types.js';

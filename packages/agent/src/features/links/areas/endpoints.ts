@@ -1,4 +1,4 @@
-import { parseEndpoint } from '@konsul/runtime/core';
+import { parseEndpoint } from '@konsul/runtime/core/internal';
 import { DATACENTER_NAME, DATACENTER_NAME_WORDS } from '../../../config/datacenter-name.js';
 import { isJoinQuery, storedQueryProblem } from '../../../config/join-query.js';
 import { demandAll } from '../../../kit/access-rules.js';

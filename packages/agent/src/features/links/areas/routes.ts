@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { randomUuid } from '@konsul/runtime';
+import { randomUuid } from '@konsul/runtime/internal';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { done, json, text } from '../../../kit/http/api-response.js';

@@ -1,4 +1,4 @@
-import { itemKinds } from '@konsul/replicator/core';
+import { itemKinds } from '@konsul/replicator/core/internal';
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import { count, fieldCodec } from '../../../store/message.js';
 import { recordKind } from '../../global/federation/record-kind.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { formatGoDuration } from '@konsul/runtime';
+import { formatGoDuration } from '@konsul/runtime/internal';
 import type { Indexed } from '../../../store/indexed.js';
 import type { Leaf } from './leaves/leaves.js';
 import type { Roots } from './messages.js';

@@ -1,4 +1,4 @@
-import type { Destination } from '@konsul/mesh/core';
+import type { Destination } from '@konsul/mesh/core/internal';
 import type { EntryDefinition } from './table.js';
 
 /** The kinds of config entries that send the callers of a service to another one. */

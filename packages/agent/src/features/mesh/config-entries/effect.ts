@@ -1,4 +1,9 @@
-import { balancingOf, envoyWarningsOf, isEnvoyDefault, isForeign } from '@konsul/mesh/core';
+import {
+  balancingOf,
+  envoyWarningsOf,
+  isEnvoyDefault,
+  isForeign,
+} from '@konsul/mesh/core/internal';
 import { destinationsOf } from './destinations.js';
 import { headerNotices } from './envoy-headers.js';
 import { isForeignSource } from './foreign-source.js';

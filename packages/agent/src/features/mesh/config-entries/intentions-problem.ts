@@ -1,4 +1,4 @@
-import { patternProblem } from '@konsul/mesh/core';
+import { patternProblem } from '@konsul/mesh/core/internal';
 import { isSame } from '../../../store/structural-equality.js';
 import { intentionPermission } from './fields/services.js';
 import { valueProblem } from './fields/shape.js';

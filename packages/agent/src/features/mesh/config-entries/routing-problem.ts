@@ -1,4 +1,4 @@
-import { isForeign, type ResolverEntry } from '@konsul/mesh/core';
+import { isForeign, type ResolverEntry } from '@konsul/mesh/core/internal';
 import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { destinationsOf, type NamedDestination } from './destinations.js';

@@ -1,4 +1,4 @@
-import type { ResolverEntry } from '@konsul/mesh/core';
+import type { ResolverEntry } from '@konsul/mesh/core/internal';
 import { compileFilter } from '../../../kit/filter/filter-expression.js';
 import { serviceHealthSchema } from '../../data/catalog/filter-schemas.js';
 import { serviceHealthView } from '../../data/catalog/node-views.js';

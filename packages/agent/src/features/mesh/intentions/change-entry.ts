@@ -1,4 +1,5 @@
-import { randomRatio, sleep } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
+import { sleep } from '@konsul/runtime/internal';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { hasReason, RequestError } from '../../../request/request-error.js';

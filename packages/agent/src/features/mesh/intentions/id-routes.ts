@@ -1,4 +1,4 @@
-import { randomUuid } from '@konsul/runtime';
+import { randomUuid } from '@konsul/runtime/internal';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { randomUuid } from '@konsul/runtime';
+import { randomUuid } from '@konsul/runtime/internal';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';

@@ -1,4 +1,4 @@
-import { compilePattern } from '@konsul/serf/core';
+import { compilePattern } from '@konsul/runtime/core/internal';
 import type { ServiceDefinition } from '../../data/catalog/model.js';
 
 /** Prefix of the names of users' events; gossip also carries other events. Source: Consul. */

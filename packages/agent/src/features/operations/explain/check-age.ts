@@ -1,4 +1,4 @@
-import { parseGoDurationMs } from '@konsul/runtime/core';
+import { parseGoDurationMs } from '@konsul/runtime/core/internal';
 import { shortDuration } from '../../../config/schema/short-duration.js';
 import type { CatalogNode, CheckDefinition } from '../../data/catalog/model.js';
 import { CERTIFICATE_CHECK_ID, SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';

@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime/core';
+import { formatEndpoint } from '@konsul/runtime/core/internal';
 import { canonicalAddress } from '../../data/catalog/address-owner.js';
 import { isLoopback } from '../../data/catalog/loopback.js';
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';

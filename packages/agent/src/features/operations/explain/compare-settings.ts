@@ -1,4 +1,4 @@
-import { VOTERS_MIN } from '@konsul/replicator/core';
+import { VOTERS_MIN } from '@konsul/replicator/core/internal';
 import { AUTOMATIC_FAILOVER, agreedSettings, WITNESS } from '../../../config/agreed-settings.js';
 import type { Cause } from './causes.js';
 import type { SettingsReport } from './findings.js';

@@ -1,4 +1,9 @@
-import { type Destination, isForeign, type SplitterEntry, splitsOf } from '@konsul/mesh/core';
+import {
+  type Destination,
+  isForeign,
+  type SplitterEntry,
+  splitsOf,
+} from '@konsul/mesh/core/internal';
 import type { AclPermissions } from '../../../request/access-rule.js';
 import { foldCase } from '../../../store/byte-string.js';
 import type { filteredOut } from '../../../store/filtered.js';

@@ -1,4 +1,4 @@
-import { nearestWord } from '@konsul/runtime/core';
+import { nearestWord } from '@konsul/runtime/core/internal';
 import type { AclPermissions } from '../../../request/access-rule.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';

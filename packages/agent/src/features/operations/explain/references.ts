@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { type Destination, isForeign, type ResolverEntry } from '@konsul/mesh/core';
+import { type Destination, isForeign, type ResolverEntry } from '@konsul/mesh/core/internal';
 import type { AclPermissions } from '../../../request/access-rule.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { ServiceDefinition } from '../../data/catalog/model.js';

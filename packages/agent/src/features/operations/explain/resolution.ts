@@ -1,4 +1,4 @@
-import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core';
+import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core/internal';
 import { foldCase } from '../../../store/byte-string.js';
 import { filteredOut } from '../../../store/filtered.js';
 import { type State, treeOf } from '../../../store/state.js';

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { paceOf, systemClock } from '@konsul/runtime';
+import { paceOf, systemClock } from '@konsul/runtime/internal';
 import { IMAGE_BYTES_MAX } from './endpoints.js';
 import { readTar, type TarFile, tarParts } from './tar.js';
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type * as api from '@konsul/client/api';
-import { type Clock, timeoutSignal, toAbortSignal } from '@konsul/runtime';
+import { type Clock, timeoutSignal, toAbortSignal } from '@konsul/runtime/internal';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { toHttpError } from '../../../kit/http/http-error.js';
 import type { RequestOptions } from '../../../request/requester.js';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { sleep } from '@konsul/runtime';
+import { sleep } from '@konsul/runtime/internal';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { parseWait } from '../../../kit/http/read-options.js';

@@ -1,4 +1,4 @@
-import { Cancellation, type Metrics, shuffle, sleep, within } from '@konsul/runtime';
+import { Cancellation, type Metrics, shuffle, sleep, within } from '@konsul/runtime/internal';
 import type { Conditions } from '../../../telemetry/conditions.js';
 import type { DnsBackend, LookupTrace } from '../backend.js';
 import { isOutage, SILENT } from '../outcome.js';

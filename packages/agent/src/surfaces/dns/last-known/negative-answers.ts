@@ -1,4 +1,4 @@
-import { type Clock, within } from '@konsul/runtime';
+import { type Clock, within } from '@konsul/runtime/internal';
 import { summaryPlaces } from '../../../features/data/summary/endpoints.js';
 import type { ServicePlace } from '../../../features/operations/regions/forbidden-places.js';
 import type { Requester } from '../../../request/requester.js';

@@ -1,4 +1,4 @@
-import { Cancellation, type Clock, sleep, within } from '@konsul/runtime';
+import { Cancellation, type Clock, sleep, within } from '@konsul/runtime/internal';
 import { catalogDatacenters } from '../../../features/data/catalog/endpoints.js';
 import { RequestError } from '../../../request/request-error.js';
 import type { Requester } from '../../../request/requester.js';

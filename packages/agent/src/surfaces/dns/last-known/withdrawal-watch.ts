@@ -1,4 +1,4 @@
-import { Cancellation, type Clock, sleep } from '@konsul/runtime';
+import { Cancellation, type Clock, sleep } from '@konsul/runtime/internal';
 import { catalogDatacenters } from '../../../features/data/catalog/endpoints.js';
 import {
   forbiddenPlaces,

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { nameOf, ownerOf, TABLES } from '../keys.js';
 import { bytesOf, type Draft, type Rows } from '../rows.js';
 import { LINES, type Line, lineStart, type Place, SUSPECT_LOSS_COUNT } from './lines.js';

@@ -1,4 +1,4 @@
-import { invariant } from '@konsul/runtime/core';
+import { invariant } from '@konsul/runtime/core/internal';
 import { heldBy, SORTABLE_LENGTH, sortable, TABLES } from '../keys.js';
 import { type Context, DONE, NOT_DONE, type Outcome } from '../outcome.js';
 import { bytesOf, type Draft, firstRow, type Row } from '../rows.js';

@@ -1,6 +1,6 @@
 // Messages of Envoy's API v3, in the JSON form of Protocol Buffers.
 import { isIP } from 'node:net';
-import { type LocalPlace, type Place, parsePlace } from '@konsul/mesh/core';
+import { type LocalPlace, type Place, parsePlace } from '@konsul/mesh/core/internal';
 import { refuse } from '../proxy-flags.js';
 
 /** A message in a field of the type `Any`. */

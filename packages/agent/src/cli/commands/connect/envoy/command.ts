@@ -3,7 +3,7 @@ import {
   type LocalPlace,
   planOfRegistration,
   type RegisteredProxy,
-} from '@konsul/mesh/core';
+} from '@konsul/mesh/core/internal';
 import { attempt } from '../../../attempt.js';
 import { clientFlags } from '../../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../../command.js';

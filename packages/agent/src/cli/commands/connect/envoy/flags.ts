@@ -3,7 +3,7 @@ import {
   type FlagSpec,
   type FlagValues,
   valueFlags,
-} from '@konsul/runtime/command-line';
+} from '@konsul/runtime/command-line/internal';
 import { refuse } from '../proxy-flags.js';
 
 const GATEWAY_FLAGS: readonly FlagSpec[] = [

@@ -1,6 +1,6 @@
-import type { LocalPlace, Place } from '@konsul/mesh/core';
-import { parseGoDurationMs } from '@konsul/runtime';
+import type { LocalPlace, Place } from '@konsul/mesh/core/internal';
 import type { FlagValues } from '@konsul/runtime/command-line';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { refuse } from '../proxy-flags.js';
 import { addressOf, clusterOf, ipPlaceOf, tlsSocket, typed } from './bootstrap-parts.js';
 

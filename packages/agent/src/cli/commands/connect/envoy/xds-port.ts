@@ -1,4 +1,4 @@
-import { type LocalPlace, parsePlace, placeText } from '@konsul/mesh/core';
+import { type LocalPlace, parsePlace, placeText } from '@konsul/mesh/core/internal';
 import { attempt } from '../../../attempt.js';
 import type { CommandContext } from '../../../command.js';
 import type { AgentConnection } from '../../../http-client.js';

@@ -1,4 +1,4 @@
-import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../../errors.js';
 import { attempt } from '../../../attempt.js';
 import type { CommandContext } from '../../../command.js';

@@ -1,4 +1,4 @@
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
 import { attempt } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';

@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
-import { formatGoDuration } from '@konsul/runtime';
-import { formatTable } from '@konsul/runtime/command-line';
+import { formatTable } from '@konsul/runtime/command-line/internal';
+import { formatGoDuration } from '@konsul/runtime/internal';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../../command.js';

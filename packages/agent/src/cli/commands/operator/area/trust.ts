@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags, type FlagSpec } from '@konsul/runtime/command-line';
+import { booleanFlags, type FlagSpec } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../../errors.js';
 import type { CommandContext } from '../../../command.js';
 import { oneLine } from '../../../printable.js';

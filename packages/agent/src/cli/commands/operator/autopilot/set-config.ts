@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
-import { parseGoDurationMs } from '@konsul/runtime';
-import { valueFlags } from '@konsul/runtime/command-line';
+import { valueFlags } from '@konsul/runtime/command-line/internal';
+import { parseGoDurationMs } from '@konsul/runtime/internal';
 import { AgentError } from '../../../../errors.js';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';

@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
+import { booleanFlags, formatTable } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../../errors.js';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';

@@ -1,4 +1,4 @@
-import { suggestion } from '@konsul/runtime';
+import { suggestion } from '@konsul/runtime/internal';
 import { AgentError } from '../../../../errors.js';
 import { oneLine } from '../../../printable.js';
 import { policies, roles, tokens } from './access-kinds.js';

@@ -1,4 +1,4 @@
-import { Cancellation, type Clock, sleep } from '@konsul/runtime';
+import { Cancellation, type Clock, sleep } from '@konsul/runtime/internal';
 import type { LostRights, RightsSource } from '../../../../kit/http/cached-rights.js';
 import type { AclPermissions } from '../../../../request/access-rule.js';
 import { hasReason } from '../../../../request/request-error.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Disk, decodeText, type Logger } from '@konsul/runtime';
+import { type Disk, decodeText, type Logger } from '@konsul/runtime/internal';
 import { RequestError } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, type Rng, randomUuid } from '@konsul/runtime';
+import { type Clock, type Logger, type Rng, randomUuid } from '@konsul/runtime/internal';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
 import type { AclSettings, AclTokenSettings } from '../../../../config/access-settings.js';
 import type { SecurityFile } from '../../../../config/security-file-fields.js';

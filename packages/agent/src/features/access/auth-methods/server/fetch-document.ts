@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import type { ConnectionOptions } from 'node:tls';
-import { trustAnchors } from '@konsul/runtime';
+import { trustAnchors } from '@konsul/runtime/internal';
 import type { MachineTrust } from '../../../../outgoing/machine-trust.js';
 import { findOutgoingRoute } from '../../../../outgoing/outgoing-route.js';
 import type { ProxyEnvironment } from '../../../../outgoing/proxy-rule.js';

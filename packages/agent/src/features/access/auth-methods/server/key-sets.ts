@@ -1,4 +1,4 @@
-import { backoffMs, type Clock } from '@konsul/runtime';
+import { backoffMs, type Clock } from '@konsul/runtime/internal';
 import type { JSONWebKeySet } from 'jose';
 import type { KeySource } from '../proof/jwt-config.js';
 import { DocumentError, type FetchDocument } from './fetch-document.js';

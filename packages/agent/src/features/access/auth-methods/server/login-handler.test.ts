@@ -1,4 +1,4 @@
-import { hostOutputs, silentLogger } from '@konsul/runtime';
+import { hostOutputs, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import type { RequestError } from '../../../../request/request-error.js';

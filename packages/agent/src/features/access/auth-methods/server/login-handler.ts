@@ -6,7 +6,7 @@ import {
   type OccasionalLog,
   type Rng,
   randomUuid,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { Offload } from '../../../../host.js';
 import { createMachineTrust } from '../../../../outgoing/machine-trust.js';
 import { RequestError } from '../../../../request/request-error.js';

@@ -1,4 +1,4 @@
-import { Cancellation } from '@konsul/runtime';
+import { Cancellation } from '@konsul/runtime/internal';
 import { World } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import { RequestError } from '../../../../request/request-error.js';

@@ -1,4 +1,4 @@
-import { type CancelSignal, type Clock, sleep } from '@konsul/runtime';
+import { type CancelSignal, type Clock, sleep } from '@konsul/runtime/internal';
 import { hasReason } from '../../../../request/request-error.js';
 
 /**

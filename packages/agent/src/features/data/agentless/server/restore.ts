@@ -1,4 +1,4 @@
-import { paceOf, sleep } from '@konsul/runtime';
+import { paceOf, sleep } from '@konsul/runtime/internal';
 import { PART_WEIGHT_MAX, weightOf } from '../../../../request/weight.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { type State, treeOf } from '../../../../store/state.js';

@@ -1,4 +1,4 @@
-import { serverNameOf } from '@konsul/rpc';
+import { serverNameOf } from '@konsul/rpc/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import type { InboundFilter, Peer, Sender } from '../../../../request/datacenter-rules.js';

@@ -1,4 +1,4 @@
-import { formatGoDuration } from '@konsul/runtime/core';
+import { formatGoDuration } from '@konsul/runtime/core/internal';
 import type { CheckRegistration } from '../../../../config/definitions.js';
 import {
   checkIdsOfService,

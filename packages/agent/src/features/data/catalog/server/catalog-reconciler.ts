@@ -1,4 +1,4 @@
-import { type Cancel, type Pace, paceOf } from '@konsul/runtime';
+import { type Cancel, type Pace, paceOf } from '@konsul/runtime/internal';
 import { idConflictFailure } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../../cluster/leader-work.js';

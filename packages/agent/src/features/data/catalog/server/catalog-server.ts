@@ -1,4 +1,4 @@
-import type { Pace } from '@konsul/runtime';
+import type { Pace } from '@konsul/runtime/internal';
 import { mergeInto, withoutFormerSegments } from '../../../../cluster/gossip/former-names.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { allDone } from '../../../../cluster/promises.js';

@@ -1,5 +1,5 @@
 import type { Configuration, MembershipChange } from '@konsul/raft';
-import { seededRng, silentLogger, silentMetrics, turnsOf } from '@konsul/runtime';
+import { seededRng, silentLogger, silentMetrics, turnsOf } from '@konsul/runtime/internal';
 import type { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { clientMember, serverMember } from '../../../../../test/support/pool-members.js';

@@ -1,4 +1,4 @@
-import { paceOf } from '@konsul/runtime';
+import { paceOf } from '@konsul/runtime/internal';
 import { LeaderWork } from '../../../../cluster/leader-work.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { isFailure } from '../../../../store/apply-entry.js';

@@ -1,5 +1,5 @@
-import { hasElections } from '@konsul/replicator';
-import { type Cancel, paceOf } from '@konsul/runtime';
+import { hasElections } from '@konsul/replicator/internal';
+import { type Cancel, paceOf } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';

@@ -1,5 +1,5 @@
 import type { WriteOperation } from '@konsul/replicator';
-import { createOccasionalLog, paceOf } from '@konsul/runtime';
+import { createOccasionalLog, paceOf } from '@konsul/runtime/internal';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';

@@ -1,4 +1,4 @@
-import type { Pace } from '@konsul/runtime';
+import type { Pace } from '@konsul/runtime/internal';
 import type { ByteString } from '../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { bytesOfRow } from '../../kv/row-bytes.js';

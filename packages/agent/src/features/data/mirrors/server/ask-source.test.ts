@@ -1,4 +1,4 @@
-import { Cancellation } from '@konsul/runtime';
+import { Cancellation } from '@konsul/runtime/internal';
 import { expect, test } from 'vitest';
 import { Site } from '../../../../../test/support/mirrored-pair.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import { PrefixSums, type Tree } from '@konsul/runtime/tree';
+import { PrefixSums, type Tree } from '@konsul/runtime/tree/internal';
 import type { ByteString } from '../../../../store/byte-string.js';
 import type { KvPair } from '../../kv/table.js';
 import { CHECKSUM_MODULUS } from '../changes.js';

@@ -1,4 +1,9 @@
-import { type Cancel, createOccasionalLog, type OccasionalLog, randomUuid } from '@konsul/runtime';
+import {
+  type Cancel,
+  createOccasionalLog,
+  type OccasionalLog,
+  randomUuid,
+} from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { type ByteString, tableKey } from '../../../../store/byte-string.js';
 import { entryOf } from '../../../../store/command-set.js';

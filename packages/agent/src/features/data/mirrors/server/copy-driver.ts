@@ -1,4 +1,4 @@
-import { Cancellation, Driver, paceOf } from '@konsul/runtime';
+import { Cancellation, Driver, paceOf } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { forgoRest } from '../../../../request/long-answer.js';
 import { fromRpcError } from '../../../../request/remote-failure.js';

@@ -1,4 +1,4 @@
-import { PrefixSums, type Tree } from '@konsul/runtime/tree';
+import { PrefixSums, type Tree } from '@konsul/runtime/tree/internal';
 import { type State, treeOf } from '../../../../store/state.js';
 import { bytesOfRow, type StoredRow } from '../../kv/row-bytes.js';
 import { kvTable, tombstoneTable } from '../../kv/table.js';

@@ -1,4 +1,4 @@
-import { PrefixSums, type Tree } from '@konsul/runtime/tree';
+import { PrefixSums, type Tree } from '@konsul/runtime/tree/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { demandAll } from '../../../../kit/access-rules.js';
 import { type AclDemand, denial, REGION_REFUSAL } from '../../../../request/access-rule.js';

@@ -1,4 +1,4 @@
-import { type Deadline, DeadlineQueue } from '@konsul/runtime/core';
+import { type Deadline, DeadlineQueue } from '@konsul/runtime/core/internal';
 import type { LockDelay } from '../lock-delays.js';
 
 /** Time until another attempt to end a delay. */

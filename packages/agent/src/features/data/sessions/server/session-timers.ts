@@ -1,4 +1,4 @@
-import { type Deadline, DeadlineQueue } from '@konsul/runtime/core';
+import { type Deadline, DeadlineQueue } from '@konsul/runtime/core/internal';
 
 /** A session ends after this many TTLs without a renewal, so that a renewal may be late. */
 const TTL_MULTIPLIER = 2;

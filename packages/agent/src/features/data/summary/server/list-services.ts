@@ -1,4 +1,4 @@
-import { type Clock, paceOf } from '@konsul/runtime';
+import { type Clock, paceOf } from '@konsul/runtime/internal';
 import type { AclPermissions } from '../../../../request/access-rule.js';
 import { isMalformed, type Malformed } from '../../../../store/codec.js';
 import { filteredOut } from '../../../../store/filtered.js';

@@ -1,4 +1,4 @@
-import { type Clock, paceOf } from '@konsul/runtime';
+import { type Clock, paceOf } from '@konsul/runtime/internal';
 import { fromByteString } from '../../../../store/byte-string.js';
 import { treeOf } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';

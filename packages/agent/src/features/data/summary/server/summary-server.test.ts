@@ -1,5 +1,5 @@
 import { createFederationRouter, type FederationRouter } from '@konsul/federation-router';
-import { hostOutputs, type Metrics, seededRng, silentLogger } from '@konsul/runtime';
+import { hostOutputs, type Metrics, seededRng, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';

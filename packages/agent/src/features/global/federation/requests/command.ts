@@ -1,4 +1,8 @@
-import { refuseWrite, syncedVersionOf, type WriteOperation } from '@konsul/replicator/core';
+import {
+  refuseWrite,
+  syncedVersionOf,
+  type WriteOperation,
+} from '@konsul/replicator/core/internal';
 import { type Command, type CommandFinder, defineCommand } from '../../../../store/command.js';
 import { growthOfEntry } from '../../../../store/command-set.js';
 import type { Growth } from '../../../../store/growth.js';

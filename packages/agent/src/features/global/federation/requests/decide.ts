@@ -1,4 +1,4 @@
-import { nextVersion, type Version, type WriteOperation } from '@konsul/replicator/core';
+import { nextVersion, type Version, type WriteOperation } from '@konsul/replicator/core/internal';
 import { isFailure } from '../../../../store/apply-entry.js';
 import type { State } from '../../../../store/state.js';
 import type { GlobalRule } from '../../../global-rule.js';

@@ -1,4 +1,4 @@
-import { isSameVersion, type Version } from '@konsul/replicator/core';
+import { isSameVersion, type Version } from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../../store/byte-string.js';
 import type { Indexed } from '../../../../store/indexed.js';
 import { type State, treeOf } from '../../../../store/state.js';

@@ -1,4 +1,4 @@
-import { hasElections, type ReplicatorStatus, type RoleState } from '@konsul/replicator';
+import { hasElections, type ReplicatorStatus, type RoleState } from '@konsul/replicator/internal';
 
 /** The members whose answers a restored, restarted or promoted primary lacks. An elected one needs only a majority. */
 export function awaitedMembers({ record, closed }: RoleState, own: string): readonly string[] {

@@ -1,5 +1,5 @@
-import { hasElections, type Replicator } from '@konsul/replicator';
-import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { hasElections, type Replicator } from '@konsul/replicator/internal';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime/internal';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { StateHolder } from '../../../../store/state-holder.js';

@@ -1,5 +1,5 @@
-import { syncedVersionOf } from '@konsul/replicator';
-import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { syncedVersionOf } from '@konsul/replicator/internal';
+import { createOccasionalLog, type OccasionalLog } from '@konsul/runtime/internal';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import type { CallRule } from '../../../../request/call-rule.js';

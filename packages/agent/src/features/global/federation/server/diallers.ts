@@ -1,6 +1,6 @@
 import type { ServerAddress } from '@konsul/raft';
 import type { RpcHandler } from '@konsul/rpc';
-import { parseEndpoint } from '@konsul/runtime';
+import { parseEndpoint } from '@konsul/runtime/internal';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
 import { tableKey } from '../../../../store/byte-string.js';

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { Patience } from '@konsul/replicator/core';
 import {
   drawId,
   drawSecret,
@@ -6,11 +7,10 @@ import {
   homeOf,
   isOpen,
   isSameClaim,
-  type Patience,
   type ReplicatorStatus,
   type RoleAction,
   type RoleState,
-} from '@konsul/replicator';
+} from '@konsul/replicator/internal';
 import type { Rng } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../store/state.js';

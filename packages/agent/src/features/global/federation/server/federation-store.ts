@@ -1,15 +1,15 @@
+import type { ItemHead } from '@konsul/replicator/core';
 import {
   type CommitResult,
   type DifferenceSize,
   defaultWholeMax,
   type Item,
-  type ItemHead,
   type ReplicationTarget,
   type RoleAction,
   type RoleCommand,
   type RoleState,
   type Version,
-} from '@konsul/replicator';
+} from '@konsul/replicator/internal';
 import type { Cancel, Clock } from '@konsul/runtime';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import { entryOf } from '../../../../store/command-set.js';

@@ -1,11 +1,11 @@
-import { drawId, type Replicator } from '@konsul/replicator';
+import { drawId, type Replicator } from '@konsul/replicator/internal';
 import {
   type Cancel,
   createOccasionalLog,
   type OccasionalLog,
   type Pace,
   paceOf,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';

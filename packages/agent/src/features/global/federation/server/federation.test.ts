@@ -1,5 +1,12 @@
-import { commandCodec, messageCodec, sealsOf, type WriteOperation } from '@konsul/replicator';
-import { type Clock, hostOutputs, seededRng, silentLogger, systemClock } from '@konsul/runtime';
+import { sealsOf, type WriteOperation } from '@konsul/replicator/internal';
+import { commandCodec, messageCodec } from '@konsul/replicator/wire';
+import {
+  type Clock,
+  hostOutputs,
+  seededRng,
+  silentLogger,
+  systemClock,
+} from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../../../../../../test/support/eventually.js';

@@ -1,8 +1,8 @@
+import type { ElectionStatus } from '@konsul/replicator/core';
 import {
   type CommitResult,
   createReplicator,
   type ElectionHost,
-  type ElectionStatus,
   holdsVersion,
   isByGuest,
   isPrimary,
@@ -11,7 +11,7 @@ import {
   type RoleAction,
   type Version,
   type WriteOperation,
-} from '@konsul/replicator';
+} from '@konsul/replicator/internal';
 import type { Cancel } from '@konsul/runtime';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import type { Consensus } from '../../../../cluster/consensus.js';

@@ -1,4 +1,5 @@
-import { emptyRoleState, type RoleState, type WriteOperation } from '@konsul/replicator';
+import type { RoleState, WriteOperation } from '@konsul/replicator';
+import { emptyRoleState } from '@konsul/replicator/core';
 import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';

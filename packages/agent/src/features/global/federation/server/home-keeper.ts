@@ -1,5 +1,6 @@
-import { assumedHome, drawId, type Home, homeOf, isOpen } from '@konsul/replicator';
-import { createOccasionalLog } from '@konsul/runtime';
+import type { Home } from '@konsul/replicator/core';
+import { assumedHome, drawId, homeOf, isOpen } from '@konsul/replicator/internal';
+import { createOccasionalLog } from '@konsul/runtime/internal';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { roleOf } from '../table.js';

@@ -1,5 +1,5 @@
-import { isOpen } from '@konsul/replicator';
-import { createOccasionalLog } from '@konsul/runtime';
+import { isOpen } from '@konsul/replicator/internal';
+import { createOccasionalLog } from '@konsul/runtime/internal';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';

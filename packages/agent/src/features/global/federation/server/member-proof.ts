@@ -1,4 +1,4 @@
-import { membershipOf, sealFinder, sealsOf } from '@konsul/replicator';
+import { membershipOf, sealFinder, sealsOf } from '@konsul/replicator/internal';
 import type { State } from '../../../../store/state.js';
 import { roleOf } from '../table.js';
 

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { parseEndpoint, timeoutSignal } from '@konsul/runtime';
+import { parseEndpoint, timeoutSignal } from '@konsul/runtime/internal';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { hasReason } from '../../../../request/request-error.js';

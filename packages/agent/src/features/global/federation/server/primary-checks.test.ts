@@ -1,4 +1,4 @@
-import { emptyRoleState } from '@konsul/replicator';
+import { emptyRoleState } from '@konsul/replicator/core';
 import { expect, test, vi } from 'vitest';
 import { PrimaryChecks } from './primary-checks.js';
 

@@ -5,7 +5,7 @@ import {
   type RoleAction,
   syncedVersionOf,
   type Version,
-} from '@konsul/replicator';
+} from '@konsul/replicator/internal';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { notDurable, RequestError } from '../../../../request/request-error.js';
 import type { Durability, GlobalWriteResult } from '../messages.js';

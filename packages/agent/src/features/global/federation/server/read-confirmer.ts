@@ -1,4 +1,4 @@
-import { hasElections } from '@konsul/replicator';
+import { hasElections } from '@konsul/replicator/internal';
 import { RequestError } from '../../../../request/request-error.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { roleOf } from '../table.js';

@@ -1,4 +1,5 @@
-import { type Claim, drawId, type Version, type WriteOperation } from '@konsul/replicator';
+import type { Claim } from '@konsul/replicator/core';
+import { drawId, type Version, type WriteOperation } from '@konsul/replicator/internal';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { type CommandFailureCode, commandFailure } from '../../../../store/command-failure.js';

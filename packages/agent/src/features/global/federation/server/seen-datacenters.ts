@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@konsul/runtime';
+import { type Clock, sleep } from '@konsul/runtime/internal';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { RequestError } from '../../../../request/request-error.js';

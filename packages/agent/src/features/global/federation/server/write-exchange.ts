@@ -1,10 +1,8 @@
-import { errorCodeOfText } from '@konsul/client/fetch';
+import { errorCodeOfText } from '@konsul/client/fetch/internal';
 import {
   type CommitResult,
-  commandCodec,
   drawId,
   hasElections,
-  isMalformed,
   isOpen,
   isSameClaim,
   membershipOf,
@@ -14,7 +12,9 @@ import {
   sealsOf,
   syncedVersionOf,
   type Version,
-} from '@konsul/replicator';
+} from '@konsul/replicator/internal';
+import { commandCodec } from '@konsul/replicator/wire';
+import { isMalformed } from '@konsul/rpc/protobuf';
 import type { CancelSignal, Rng } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Requester } from '../../../../request/requester.js';

@@ -1,5 +1,5 @@
 import type { Peer, PeerIdentity } from '@konsul/rpc';
-import { formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { formatEndpoint, parseEndpoint } from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import {
   decodeServerTags,

@@ -1,4 +1,4 @@
-import { formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { formatEndpoint, parseEndpoint } from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import type { MemberGuard } from '../../../../cluster/gossip/member-guard.js';
 import type { MemberRefusal } from '../../../../cluster/gossip/merge-rule.js';

@@ -1,5 +1,5 @@
 import { methodError } from '@konsul/rpc';
-import { backoffMs } from '@konsul/runtime';
+import { backoffMs } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { treeOf } from '../../../../store/state.js';
 import { membersOf } from '../../../federation-members.js';

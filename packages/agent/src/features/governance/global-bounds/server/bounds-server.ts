@@ -1,4 +1,4 @@
-import { drawId } from '@konsul/replicator';
+import { drawId } from '@konsul/replicator/internal';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import type { CallRule } from '../../../../request/call-rule.js';

@@ -1,4 +1,4 @@
-import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { itemKinds, type WriteOperation } from '@konsul/replicator/core/internal';
 import { silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';

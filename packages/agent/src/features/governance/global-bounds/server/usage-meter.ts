@@ -1,4 +1,4 @@
-import { type Clock, paceOf } from '@konsul/runtime';
+import { type Clock, paceOf } from '@konsul/runtime/internal';
 import type { State } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import type { TouchedKeys } from '../../../../store/watch-set.js';

@@ -1,4 +1,4 @@
-import { TokenBucket } from '@konsul/runtime';
+import { TokenBucket } from '@konsul/runtime/internal';
 
 const SECOND_MS = 1000;
 

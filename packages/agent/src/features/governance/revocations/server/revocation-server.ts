@@ -1,5 +1,5 @@
-import { mergeModeOf, type RoleAction, type WriteOperation } from '@konsul/replicator';
-import { paceOf } from '@konsul/runtime';
+import { mergeModeOf, type RoleAction, type WriteOperation } from '@konsul/replicator/internal';
+import { paceOf } from '@konsul/runtime/internal';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';

@@ -1,4 +1,4 @@
-import { drawId, itemKinds } from '@konsul/replicator';
+import { drawId, itemKinds } from '@konsul/replicator/internal';
 import { RequestError } from '../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { StateTransaction } from '../../../../store/state-transaction.js';

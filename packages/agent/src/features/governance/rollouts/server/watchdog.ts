@@ -1,5 +1,5 @@
-import { isPrimary } from '@konsul/replicator';
-import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { isPrimary } from '@konsul/replicator/internal';
+import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime/internal';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import { checkTable, serviceTable } from '../../../data/catalog/table.js';

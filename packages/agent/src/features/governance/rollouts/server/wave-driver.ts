@@ -1,5 +1,5 @@
-import { isPrimary, type WriteOperation } from '@konsul/replicator';
-import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
+import { isPrimary, type WriteOperation } from '@konsul/replicator/internal';
+import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime/internal';
 import { stateReader } from '../../../global/federation/global-items.js';
 import type { Author } from '../../../global/federation/server/write-gate.js';
 import { federationRoleTable, roleOf } from '../../../global/federation/table.js';

@@ -5,7 +5,7 @@ import {
   type Logger,
   parseEndpoint,
   writeFileAtomically,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { gatewaysOf, isDialOnly } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 

@@ -5,7 +5,7 @@ import {
   type EventHub,
   seededRng,
   silentLogger,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { type Serf, SerfError, type SerfEvents, type SerfMember } from '@konsul/serf';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import type { FederationRouter } from '@konsul/federation-router';
-import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
-import { distanceSeconds, type Serf, type SerfMember } from '@konsul/serf';
+import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime/internal';
+import { distanceSeconds, type Serf, type SerfMember } from '@konsul/serf/internal';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { findingPool } from '../../../../cluster/finding-pool.js';
 import {

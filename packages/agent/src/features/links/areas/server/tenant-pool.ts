@@ -1,6 +1,6 @@
 import type { Endpoint } from '@konsul/runtime';
 import type { SerfMember } from '@konsul/serf';
-import { formatAddress, parseAddress } from '@konsul/swim/core';
+import { formatAddress, parseAddress } from '@konsul/swim/core/internal';
 
 /** The most members in the area of a tenant, with this datacenter's servers. */
 export const TENANT_MEMBER_COUNT_MAX = 64;

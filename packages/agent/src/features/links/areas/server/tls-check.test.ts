@@ -1,4 +1,4 @@
-import { areaKey } from '@konsul/area-transport';
+import { areaKey } from '@konsul/area-transport/internal';
 import { createConnectionPool, createPortListener, createTlsCredentials } from '@konsul/rpc';
 import type { SerfMember } from '@konsul/serf';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,4 +1,4 @@
-import { areaKey } from '@konsul/area-transport';
+import { areaKey } from '@konsul/area-transport/internal';
 import { isRpcError } from '@konsul/rpc';
 import type { Serf, SerfMember } from '@konsul/serf';
 import { reasonOf } from '../../../../cluster/other-servers.js';

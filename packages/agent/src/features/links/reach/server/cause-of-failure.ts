@@ -1,5 +1,5 @@
 import { isRpcError } from '@konsul/rpc';
-import { errorCodesOf } from '@konsul/runtime';
+import { errorCodesOf } from '@konsul/runtime/internal';
 import { sentLinkCause } from '../../../../request/remote-failure.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isLinkCause, type LinkCause } from '../link-causes.js';

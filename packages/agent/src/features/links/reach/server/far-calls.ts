@@ -1,6 +1,6 @@
 import { isRouterError, type RouterServer } from '@konsul/federation-router';
 import { isRpcError } from '@konsul/rpc';
-import { backoffMs, type Clock } from '@konsul/runtime';
+import { backoffMs, type Clock } from '@konsul/runtime/internal';
 import { denial } from '../../../../request/access-rule.js';
 import { Answer } from '../../../../request/answer.js';
 import { type Call, isRepeatable } from '../../../../request/call.js';

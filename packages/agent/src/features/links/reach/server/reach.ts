@@ -1,10 +1,10 @@
 import {
-  type Advert,
   createReach,
   type FederationRouter,
   type Reach,
   type ReachOptions,
 } from '@konsul/federation-router';
+import type { Advert } from '@konsul/federation-router/core';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import { isCertificateRefused } from '../../../../request/call-outcome.js';

@@ -1,4 +1,4 @@
-import { routeProblem } from '@konsul/federation-router/core';
+import { routeProblem } from '@konsul/federation-router/core/internal';
 import { expect, test } from 'vitest';
 import { routeTo } from '../../../../request/inbound-calls.js';
 import { refuseRelay } from './relay-rule.js';

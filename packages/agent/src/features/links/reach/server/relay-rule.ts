@@ -1,4 +1,4 @@
-import { routeProblem } from '@konsul/federation-router/core';
+import { routeProblem } from '@konsul/federation-router/core/internal';
 import type { InboundFilter } from '../../../../request/datacenter-rules.js';
 import type { RequestEnvelope } from '../../../../request/envelope.js';
 import { RequestError } from '../../../../request/request-error.js';

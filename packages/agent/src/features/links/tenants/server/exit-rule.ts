@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { FederationRouter } from '@konsul/federation-router';
-import { type Clock, timeoutSignal } from '@konsul/runtime';
+import { type Clock, timeoutSignal } from '@konsul/runtime/internal';
 import type { Answer } from '../../../../request/answer.js';
 import type { Authorizer } from '../../../../request/authorizer.js';
 import { Call } from '../../../../request/call.js';

@@ -1,7 +1,13 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
-import { Cancellation, type Clock, seededRng, silentLogger, turnsOf } from '@konsul/runtime';
-import { CountingMetrics } from '@konsul/runtime/testing';
+import {
+  Cancellation,
+  type Clock,
+  seededRng,
+  silentLogger,
+  turnsOf,
+} from '@konsul/runtime/internal';
+import { CountingMetrics } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
 import { withDatacenterRules } from '../../../../../test/support/datacenter-rules.js';

@@ -1,4 +1,4 @@
-import { type Clock, within } from '@konsul/runtime';
+import { type Clock, within } from '@konsul/runtime/internal';
 import type { AgeBounds, AgentCache, CachedAnswer } from '../../../../kit/http/agent-cache.js';
 import type { Requester, RequestOptions } from '../../../../request/requester.js';
 import { caFound, caRoots } from '../endpoints.js';

@@ -1,6 +1,6 @@
 import type { RouterServer } from '@konsul/federation-router';
 import { createConnectionPool, isRpcError } from '@konsul/rpc';
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/internal';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { agentTokenOf } from '../../../../config/own-tokens.js';
 import { loadTrust } from '../../../../config/tls-material.js';

@@ -1,4 +1,4 @@
-import { timeoutSignal } from '@konsul/runtime';
+import { timeoutSignal } from '@konsul/runtime/internal';
 import type { CertificateLife } from '../../../../certificates/certificate-life.js';
 import { readCertificate } from '../../../../certificates/read-certificate.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';

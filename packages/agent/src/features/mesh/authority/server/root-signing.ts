@@ -1,4 +1,4 @@
-import { timeoutSignal } from '@konsul/runtime';
+import { timeoutSignal } from '@konsul/runtime/internal';
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';

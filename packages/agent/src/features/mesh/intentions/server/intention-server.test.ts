@@ -1,4 +1,5 @@
-import { randomRatio, seededRng } from '@konsul/runtime';
+import { seededRng } from '@konsul/runtime';
+import { randomRatio } from '@konsul/runtime/core';
 import { expect, test } from 'vitest';
 import type { CommitWrite, PendingWrite } from '../../../../request/call-rule.js';
 import type { WriteEndpoint } from '../../../../request/endpoint.js';

@@ -1,4 +1,4 @@
-import { defaultConfig } from '@konsul/raft';
+import { defaultConfig } from '@konsul/raft/internal';
 import {
   type Cancel,
   type Clock,
@@ -7,7 +7,7 @@ import {
   type Metrics,
   type OccasionalLog,
   type Rng,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';

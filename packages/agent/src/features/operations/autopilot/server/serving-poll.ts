@@ -1,5 +1,5 @@
 import type { FederationRouter, ServingState } from '@konsul/federation-router';
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 
 /** The other servers' own word on whether they can serve. */
 export interface ServingReports {

@@ -1,4 +1,4 @@
-import { paceOf } from '@konsul/runtime';
+import { paceOf } from '@konsul/runtime/internal';
 import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../../cluster/leader-work.js';

@@ -1,5 +1,5 @@
-import { type Connection, createHttpTransport } from '@konsul/client';
 import type { HttpResponse } from '@konsul/client/fetch';
+import { type Connection, createHttpTransport } from '@konsul/client/internal';
 import type { Clock } from '@konsul/runtime';
 import { type ConsulLinkSettings, linkUrlOf } from '../../../../config/consul-link-settings.js';
 import { RequestError } from '../../../../request/request-error.js';

@@ -1,5 +1,5 @@
 import type { HttpResponse } from '@konsul/client/fetch';
-import { type Clock, paceOf } from '@konsul/runtime';
+import { type Clock, paceOf } from '@konsul/runtime/internal';
 import { isCleanPath } from '../../../../kit/http/url-path.js';
 import type { Call } from '../../../../request/call.js';
 import { RequestError } from '../../../../request/request-error.js';

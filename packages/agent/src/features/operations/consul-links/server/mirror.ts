@@ -1,4 +1,4 @@
-import { paceOf } from '@konsul/runtime';
+import { paceOf } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { filteredOut } from '../../../../store/filtered.js';

@@ -1,4 +1,4 @@
-import { type Clock, TokenBucket } from '@konsul/runtime';
+import { type Clock, TokenBucket } from '@konsul/runtime/internal';
 
 /** A hundred handshakes of TLS at once would keep a busy agent from answering lookups. */
 const NEW_PER_SECOND = 10;

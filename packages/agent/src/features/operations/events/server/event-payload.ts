@@ -1,4 +1,4 @@
-import { MsgpackFields, MsgpackReader, MsgpackWriter } from '@konsul/swim';
+import { MsgpackFields, MsgpackReader, MsgpackWriter } from '@konsul/swim/internal';
 import type { UserEvent } from '../user-event.js';
 
 /** Fields in the order in which Consul declares them. */

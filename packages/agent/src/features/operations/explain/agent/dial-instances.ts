@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import { isLoopback } from '../../../data/catalog/loopback.js';
 import type { Evidence } from '../explanation.js';
 import { countOf } from '../verdict.js';

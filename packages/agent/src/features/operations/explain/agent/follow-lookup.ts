@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import { AGENT_SERVICES } from '../../../../config/agent-services.js';
 import { dnsNameProblem } from '../../../../config/dns-name.js';
 import type { Evidence } from '../explanation.js';

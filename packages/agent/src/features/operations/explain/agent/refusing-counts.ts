@@ -1,4 +1,4 @@
-import { type Clock, timeoutSignal } from '@konsul/runtime';
+import { type Clock, timeoutSignal } from '@konsul/runtime/internal';
 import type { Requester, RequestOptions } from '../../../../request/requester.js';
 import { foldCase } from '../../../../store/byte-string.js';
 import { conditionsRefusing } from '../../conditions/endpoints.js';

@@ -1,4 +1,4 @@
-import { timeoutSignal } from '@konsul/runtime';
+import { timeoutSignal } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { isLeftOut } from '../../../links/areas/trust.js';
 import { autopilotState } from '../../autopilot/endpoints.js';

@@ -1,5 +1,5 @@
-import { hasElections } from '@konsul/replicator';
-import { timeoutSignal } from '@konsul/runtime';
+import { hasElections } from '@konsul/replicator/internal';
+import { timeoutSignal } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { federationStatus } from '../../../global/federation/endpoints.js';

@@ -1,4 +1,4 @@
-import { timeoutSignal } from '@konsul/runtime';
+import { timeoutSignal } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { isAwaitingTokens } from '../../../access/acl/authorizer.js';

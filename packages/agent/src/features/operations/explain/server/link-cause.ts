@@ -1,5 +1,5 @@
 import { isRpcError } from '@konsul/rpc';
-import { errorCodesOf } from '@konsul/runtime';
+import { errorCodesOf } from '@konsul/runtime/internal';
 import { isSerfError } from '@konsul/serf';
 import { NothingFound } from '../../../../cluster/finding-pool.js';
 import { isAreaMissing, joinCodes, joinReasons } from '../../../../cluster/gossip/join-reason.js';

@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import type { SerfMember } from '@konsul/serf';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';

@@ -1,5 +1,5 @@
-import type { ResolverEntry } from '@konsul/mesh/core';
-import { suggestion } from '@konsul/runtime/core';
+import type { ResolverEntry } from '@konsul/mesh/core/internal';
+import { suggestion } from '@konsul/runtime/core/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { RequestCaller } from '../../../../request/server-role.js';
 import { foldCase, tableKey } from '../../../../store/byte-string.js';

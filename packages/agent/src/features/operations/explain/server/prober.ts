@@ -9,7 +9,7 @@ import {
   sourceAddress,
   streamSocket,
   timeoutSignal,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { askServer } from '../../../../cluster/ask-server.js';

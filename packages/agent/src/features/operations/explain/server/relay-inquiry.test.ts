@@ -1,4 +1,4 @@
-import { ManualClock } from '@konsul/runtime/testing';
+import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
 import type { ServerParts } from '../../../../cluster/server-module.js';

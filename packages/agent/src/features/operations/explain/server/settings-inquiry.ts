@@ -1,4 +1,4 @@
-import { timeoutSignal } from '@konsul/runtime';
+import { timeoutSignal } from '@konsul/runtime/internal';
 import { SETTINGS_TAG } from '../../../../cluster/gossip/agent-tags.js';
 import { isLiving } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';

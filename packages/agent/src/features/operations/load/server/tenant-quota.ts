@@ -1,4 +1,4 @@
-import { type Clock, paceOf } from '@konsul/runtime';
+import { type Clock, paceOf } from '@konsul/runtime/internal';
 import { shortDuration } from '../../../../config/schema/short-duration.js';
 import type { CommitWrite, PendingWrite, WriteResult } from '../../../../request/call-rule.js';
 import { RequestError } from '../../../../request/request-error.js';

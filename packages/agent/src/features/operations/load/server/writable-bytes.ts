@@ -1,5 +1,5 @@
-import type { Pace } from '@konsul/runtime';
-import { PrefixSums, type Tree } from '@konsul/runtime/tree';
+import type { Pace } from '@konsul/runtime/internal';
+import { PrefixSums, type Tree } from '@konsul/runtime/tree/internal';
 import type { AclPermissions } from '../../../../request/access-rule.js';
 import type { ByteString } from '../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../store/state.js';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { randomUuid } from '@konsul/runtime';
+import { randomUuid } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { SecurityFile } from '../../../../config/security-file-fields.js';
 import { isSameSecret } from '../../../../kit/same-secret.js';

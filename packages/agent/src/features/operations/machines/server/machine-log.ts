@@ -1,4 +1,4 @@
-import { randomUuid } from '@konsul/runtime';
+import { randomUuid } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import type { SecurityFile } from '../../../../config/security-file-fields.js';
 import { commandError } from '../../../../request/command-error.js';

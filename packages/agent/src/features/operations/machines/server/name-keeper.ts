@@ -1,4 +1,4 @@
-import { formatGoDuration, paceOf } from '@konsul/runtime';
+import { formatGoDuration, paceOf } from '@konsul/runtime/internal';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { isLiving, nodeIdOf } from '../../../../cluster/gossip/merge-rule.js';
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';

@@ -1,4 +1,4 @@
-import { hostOutputs, seededRng, silentLogger } from '@konsul/runtime';
+import { hostOutputs, seededRng, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import type { TtlReport } from '../../../data/catalog/local-services.js';

@@ -4,7 +4,7 @@ import {
   type Logger,
   type OccasionalLog,
   type Rng,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
 import { plainPart } from '../../../../config/plain-fields.js';

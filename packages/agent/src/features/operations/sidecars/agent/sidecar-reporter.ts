@@ -1,4 +1,5 @@
-import { type Cancel, randomBetween } from '@konsul/runtime';
+import type { Cancel } from '@konsul/runtime';
+import { randomBetween } from '@konsul/runtime/core';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
 import { datacenterSize } from '../../../../cluster/datacenter-size.js';
 import { answerWithin } from '../../../../cluster/promises.js';

@@ -1,4 +1,4 @@
-import { formatGoDuration } from '@konsul/runtime';
+import { formatGoDuration } from '@konsul/runtime/internal';
 import { foldCase } from '../../../../store/byte-string.js';
 import type { Indexed } from '../../../../store/indexed.js';
 import { FREE, type Shape, shapeOfField } from '../../../mesh/config-entries/fields/shape.js';

@@ -1,4 +1,4 @@
-import { emptyRoleState, hasElections, type RoleAction } from '@konsul/replicator/core';
+import { emptyRoleState, hasElections, type RoleAction } from '@konsul/replicator/core/internal';
 import { tableKey } from '../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import type { StateTransaction } from '../../../../store/state-transaction.js';

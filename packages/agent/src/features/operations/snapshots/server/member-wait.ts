@@ -1,4 +1,4 @@
-import { Cancellation, sleep } from '@konsul/runtime';
+import { Cancellation, sleep } from '@konsul/runtime/internal';
 import type { ServerModule, ServerParts } from '../../../../cluster/server-module.js';
 import { dataLossServer } from '../../../global/federation/server/data-loss-server.js';
 import { isLone } from '../../../global/federation/server/lone-state.js';

@@ -5,8 +5,8 @@ import {
   hasElections,
   isOpen,
   isPrimary,
-} from '@konsul/replicator/core';
-import type { Pace } from '@konsul/runtime';
+} from '@konsul/replicator/core/internal';
+import type { Pace } from '@konsul/runtime/internal';
 import { type State, treeOf } from '../../../../store/state.js';
 import { globalItemsOf } from '../../../global/federation/global-items.js';
 import { globalKindsOf } from '../../../global/federation/kinds.js';

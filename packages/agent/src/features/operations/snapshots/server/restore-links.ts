@@ -1,4 +1,4 @@
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { withoutSecrets } from '../../../../config/join-query.js';
 import { RequestError } from '../../../../request/request-error.js';

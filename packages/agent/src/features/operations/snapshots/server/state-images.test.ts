@@ -1,5 +1,5 @@
 import { RaftError } from '@konsul/raft';
-import { silentLogger, systemClock, TurnQueue } from '@konsul/runtime';
+import { silentLogger, systemClock, TurnQueue } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
 import { type Command, encodeCommand } from '../../../../../test/support/commands.js';

@@ -1,7 +1,13 @@
 import { crc32 } from 'node:zlib';
 import { isRaftError, type Raft } from '@konsul/raft';
 import type { FederationRecord } from '@konsul/replicator/core';
-import { type Cancel, type Clock, type Logger, paceOf, type TurnQueue } from '@konsul/runtime';
+import {
+  type Cancel,
+  type Clock,
+  type Logger,
+  paceOf,
+  type TurnQueue,
+} from '@konsul/runtime/internal';
 import type { ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { CommandResult } from '../../../../store/command-failure.js';

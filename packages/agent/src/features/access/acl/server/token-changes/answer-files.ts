@@ -1,4 +1,4 @@
-import { covers, type RunHistory, type Version } from '@konsul/replicator/core';
+import { covers, type RunHistory, type Version } from '@konsul/replicator/core/internal';
 import { type Logger, writeFileAtomically } from '@konsul/runtime';
 import type { DataDirectory } from '../../../../../config/data-directory.js';
 import { isMalformed } from '../../../../../store/codec.js';

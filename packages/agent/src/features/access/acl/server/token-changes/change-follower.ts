@@ -1,5 +1,5 @@
-import { drawId } from '@konsul/replicator/core';
-import { type Cancel, sleep, timeoutSignal } from '@konsul/runtime';
+import { drawId } from '@konsul/replicator/core/internal';
+import { type Cancel, sleep, timeoutSignal } from '@konsul/runtime/internal';
 import { createRepeater, type Repeater } from '../../../../../cluster/repeater.js';
 import type { ServerModule, ServerParts } from '../../../../../cluster/server-module.js';
 import type { CallRule } from '../../../../../request/call-rule.js';

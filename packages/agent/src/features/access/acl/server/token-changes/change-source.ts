@@ -1,5 +1,5 @@
-import { isPrimary } from '@konsul/replicator/core';
-import { paceOf } from '@konsul/runtime';
+import { isPrimary } from '@konsul/replicator/core/internal';
+import { paceOf } from '@konsul/runtime/internal';
 import { bind, type ServerModule, type ServerParts } from '../../../../../cluster/server-module.js';
 import { RequestError } from '../../../../../request/request-error.js';
 import type { State } from '../../../../../store/state.js';

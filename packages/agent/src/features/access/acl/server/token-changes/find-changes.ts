@@ -5,7 +5,7 @@ import {
   type RunHistory,
   syncedVersionOf,
   type Version,
-} from '@konsul/replicator/core';
+} from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../../../store/byte-string.js';
 import { isMalformed } from '../../../../../store/codec.js';
 import { type State, treeOf } from '../../../../../store/state.js';

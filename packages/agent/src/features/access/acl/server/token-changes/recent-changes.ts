@@ -1,5 +1,5 @@
-import { compareVersions, type Version } from '@konsul/replicator/core';
-import { type Clock, paceOf } from '@konsul/runtime';
+import { compareVersions, type Version } from '@konsul/replicator/core/internal';
+import { type Clock, paceOf } from '@konsul/runtime/internal';
 import { type ByteString, tableKey } from '../../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../../store/state.js';
 import type { StateHolder } from '../../../../../store/state-holder.js';

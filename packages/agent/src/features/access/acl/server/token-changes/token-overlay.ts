@@ -1,4 +1,9 @@
-import { compareVersions, covers, syncedVersionOf, type Version } from '@konsul/replicator/core';
+import {
+  compareVersions,
+  covers,
+  syncedVersionOf,
+  type Version,
+} from '@konsul/replicator/core/internal';
 import type { ByteString } from '../../../../../store/byte-string.js';
 import { type State, treeOf } from '../../../../../store/state.js';
 import { StateTransaction } from '../../../../../store/state-transaction.js';

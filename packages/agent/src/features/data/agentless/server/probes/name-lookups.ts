@@ -1,4 +1,4 @@
-import { hostLookups } from '@konsul/runtime';
+import { hostLookups } from '@konsul/runtime/internal';
 
 /** Gives the addresses of a host name. */
 export type Lookup = (name: string) => Promise<readonly string[]>;

@@ -1,4 +1,4 @@
-import { allMembers } from '@konsul/raft/core';
+import { allMembers } from '@konsul/raft/core/internal';
 import { type CallContext, methodError, type Peer } from '@konsul/rpc';
 import { otherServers } from '../../../../../cluster/other-servers.js';
 import type { ServerParts } from '../../../../../cluster/server-module.js';

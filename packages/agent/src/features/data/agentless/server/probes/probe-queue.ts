@@ -1,4 +1,4 @@
-import { type Deadline, DeadlineQueue, TokenBucket } from '@konsul/runtime/core';
+import { type Deadline, DeadlineQueue, TokenBucket } from '@konsul/runtime/core/internal';
 
 /** Each lane has this many places, so that silent targets, which hold theirs for long, delay no others. */
 export const LANE_RUNNING_MAX = 512;

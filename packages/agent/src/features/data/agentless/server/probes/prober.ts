@@ -1,4 +1,9 @@
-import { type Cancel, type Endpoint, errorCodesOf, formatGoDuration } from '@konsul/runtime';
+import {
+  type Cancel,
+  type Endpoint,
+  errorCodesOf,
+  formatGoDuration,
+} from '@konsul/runtime/internal';
 import type { AgentContext } from '../../../../../cluster/agent-context.js';
 import { parseIp } from '../../../../../config/address-ranges.js';
 import type { CheckRegistration } from '../../../../../config/definitions.js';

@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { formatEndpoint } from '@konsul/runtime';
+import { formatEndpoint } from '@konsul/runtime/internal';
 import type { AgentContext } from '../../../../../cluster/agent-context.js';
 import { API_PORTS_TAG, apiPortsOf } from '../../../../../cluster/gossip/agent-tags.js';
 import { decodeServerTags, segmentEndpoint } from '../../../../../cluster/gossip/member-tags.js';

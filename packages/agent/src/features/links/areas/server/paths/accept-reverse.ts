@@ -1,6 +1,6 @@
-import { areaKey } from '@konsul/area-transport';
-import { REVERSE_CONNECTION_PROTOCOL } from '@konsul/rpc';
-import { createOccasionalLog } from '@konsul/runtime';
+import { areaKey } from '@konsul/area-transport/internal';
+import { REVERSE_CONNECTION_PROTOCOL } from '@konsul/rpc/internal';
+import { createOccasionalLog } from '@konsul/runtime/internal';
 import { isDialOnly } from '../../../../../cluster/gossip/member-tags.js';
 import type { ReverseOptions } from './offer-reverse.js';
 

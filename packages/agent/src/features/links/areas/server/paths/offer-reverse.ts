@@ -1,17 +1,17 @@
-import { areaKey } from '@konsul/area-transport';
+import { areaKey } from '@konsul/area-transport/internal';
 import {
   type ConnectionPool,
   isRpcError,
   type PortListener,
   REVERSE_CONNECTION_PROTOCOL,
-} from '@konsul/rpc';
+} from '@konsul/rpc/internal';
 import {
   type ByteStream,
   createOccasionalLog,
   Driver,
   type Endpoint,
   formatEndpoint,
-} from '@konsul/runtime';
+} from '@konsul/runtime/internal';
 import type { Serf } from '@konsul/serf';
 import type { AgentContext } from '../../../../../cluster/agent-context.js';
 import { isDialOnly } from '../../../../../cluster/gossip/member-tags.js';

@@ -6,15 +6,15 @@ import {
   isRpcError,
   type PortListener,
   REVERSE_CONNECTION_PROTOCOL,
-} from '@konsul/rpc';
+} from '@konsul/rpc/internal';
 import {
   createEventHub,
   type Endpoint,
   seededRng,
   silentLogger,
   systemClock,
-} from '@konsul/runtime';
-import { CountingMetrics } from '@konsul/runtime/testing';
+} from '@konsul/runtime/internal';
+import { CountingMetrics } from '@konsul/runtime/testing/internal';
 import type { SerfEvents, SerfMember } from '@konsul/serf';
 import { afterEach, expect, test } from 'vitest';
 import { serverMember } from '../../../../../../test/support/pool-members.js';

@@ -4,7 +4,7 @@ import {
   type Rng,
   randomBetween,
   TokenBucket,
-} from '@konsul/runtime/core';
+} from '@konsul/runtime/core/internal';
 
 /**
  * The number of idle connections that this server keeps open to each server of the peer datacenter.

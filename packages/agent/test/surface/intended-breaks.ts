@@ -1,0 +1,56 @@
+// The intended changes since the last release that can break a program. Each needs an upgrade step in
+// a changeset, unless no user doc shows the changed part. A release empties both lists.
+
+const AGENT_USERS = [
+  'AgentOptions',
+  'ConnectOptions',
+  'DiscoveryOptions',
+  'MeshOptions',
+  'ServiceAgentOptions',
+  'ServiceCallOptions',
+  'ServiceDispatcherOptions',
+];
+const CALL_OPTIONS = [
+  'CallAllOptions',
+  'CallOptions',
+  'DatacenterCallOptions',
+  'StreamingCallOptions',
+];
+const REMOVED = [
+  // Second names of options.
+  ...[...AGENT_USERS, 'ClientOptions', 'ConnectionOptions'].map((type) => `${type}.address`),
+  ...[...AGENT_USERS, 'ServeOptions'].map((type) => `${type}.authorityPem`),
+  ...CALL_OPTIONS.map((type) => `${type}.deadlineMs`),
+  'Agent.gateway',
+  // Parts that served only peers before 0.10.
+  '@konsul/raft.PeerProtocol',
+  '@konsul/raft.RaftCapability',
+  'ElectionStatus.uncheckedLinks',
+  'FederationElection.UncheckedLinks',
+  'FederationStatus.IgnoresHome',
+  'GlobalUsage.FallbackReason',
+  'KeyvStoreParts.isUpgraded',
+  'MemoryRaftNetwork.transport().peerProtocol',
+  'RaftTransport.peerProtocol',
+  'RolloutDefinition.AllowOlder',
+  'RolloutSchedule.AllowOlder',
+  'WriteEndpoint.answerWithoutChange',
+  // The option `ping` has the wider type `ReportingPing`.
+  '@konsul/federation-router.ServingPing',
+];
+
+export const EXPORT_BREAKS: readonly string[] = [
+  ...REMOVED.map((name) => `${name} is removed`),
+  'AgentSettings.globalData.primaryExecutes was "auto" | "on" | "off", and is "auto" | "on"',
+  // The reason `not-understood-by-all` is removed.
+  'RaftError.reason was RaftErrorReason | undefined, and is RaftErrorReason | undefined',
+  'RaftErrorDetails.reason was RaftErrorReason | undefined, and is RaftErrorReason | undefined',
+  'RaftErrorReason was RaftErrorReason, and is RaftErrorReason',
+];
+
+export const PROGRAM_BREAKS: readonly string[] = [
+  'command konsul rollout prefix set lost -allow-older',
+  'command konsul rollout start lost -allow-older',
+  'setting global_data.primary_executes lost effect',
+  'setting global_data.primary_executes refuses "off"',
+];
