@@ -15,6 +15,10 @@ test.each([
   expect(decodeText(bytes)).toBe(TEXT);
 });
 
+test('a zero after the text stays, since programs in C send one', () => {
+  expect(decodeText(Buffer.from('{}\0'))).toBe('{}\0');
+});
+
 test('an empty text is valid', () => {
   expect(decodeText(new Uint8Array())).toBe('');
 });

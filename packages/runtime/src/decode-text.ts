@@ -7,8 +7,8 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
  */
 export function decodeText(bytes: Uint8Array): string {
   try {
-    // UTF-16 without a byte order mark can be valid UTF-8, but its zeros are no text.
-    if (!bytes.includes(0)) return utf8.decode(bytes);
+    // UTF-16 without a byte order mark can be valid UTF-8, but no text begins with its zeros.
+    if (bytes[0] !== 0 && bytes[1] !== 0) return utf8.decode(bytes);
   } catch {
     // The decoder's own message gives no way out.
   }
