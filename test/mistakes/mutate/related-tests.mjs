@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { sourceOf } from '../../../tools/package-entries.mjs';
 
 /** The files that a file imports at run time, by their paths in the checkout. */
 export function importsOf(path, text) {
@@ -8,7 +9,7 @@ export function importsOf(path, text) {
   return [...imports].flatMap(([, fixed, dynamic]) => {
     const specifier = fixed ?? dynamic;
     const [, name, entry = ''] = /^@konsul\/([^/]+)(\/.+)?$/.exec(specifier) ?? [];
-    if (name !== undefined) return [`packages/${name}/src${entry}/index.ts`];
+    if (name !== undefined) return [`packages/${name}/${sourceOf(`.${entry}`)}`];
     if (!specifier.startsWith('.')) return [];
     return [posix.join(posix.dirname(path), specifier).replace(/\.js$/, '.ts')];
   });
