@@ -251,7 +251,8 @@ export class Fleet {
     const ca = this.readJson(this.securityFiles[0]).roots.join('\n');
     this.write('roots.pem', ca);
     this.connections?.destroy();
-    this.connections = new Agent({ ca, keepAlive: true });
+    // An agent closes an idle connection after two minutes, and a request could cross that.
+    this.connections = new Agent({ ca, keepAlive: true, timeout: 60_000 });
   }
 
   datacenter(number, { serverCount = 1, primary = 'dc1', ...more } = {}) {
