@@ -26,9 +26,10 @@ export function writeLetter(
 }
 
 /**
- * Decodes a message from another datacenter and checks its seals (HMACs).
- * @returns the message as {@link heardAs} lets it through, `Malformed` for invalid bytes, or
- * undefined if the message is empty or must be ignored.
+ * Decodes a message from another datacenter and checks its seals (HMACs). Without a valid seal,
+ * the sender counts as a member of another federation, whatever the message says.
+ * @returns the message, `Malformed` for invalid bytes, or undefined if the message is empty or must
+ * be ignored.
  */
 export function readLetter(
   bytes: Uint8Array,
