@@ -38,3 +38,15 @@ it('keeps the known limit if no descriptor is left to read it', () => {
 it('refuses nothing where the limit is unknown', () => {
   expect(budgetOf(undefined).allowedAt(1_000_000)).toHaveLength(3);
 });
+
+it.each([
+  ['first', []],
+  ['in between', [0]],
+])('keeps its reserve although a simulated machine without a limit has asked %s', (_, before) => {
+  const { state, allowedAt } = budgetOf(1024);
+  for (const count of before) allowedAt(count);
+  state.limit = Infinity;
+  expect(allowedAt(1_000_000)).toHaveLength(3);
+  state.limit = 1024;
+  expect(allowedAt(1000)).toEqual([]);
+});

@@ -30,13 +30,17 @@ export class DescriptorBudget {
   }
 
   has(use: DescriptorUse): boolean {
-    this.#limit ??= this.#probes.limit() ?? Number.POSITIVE_INFINITY;
-    if (this.#limit === Number.POSITIVE_INFINITY) return true;
-    const lowestFree = this.#probes.lowestFree();
-    if (lowestFree < thresholdOf(this.#limit, use)) return true;
+    if (this.#limit !== undefined && this.#isBelow(this.#limit, use)) return true;
     // An operator may have raised the limit with `prlimit`.
-    this.#limit = this.#probes.limit() ?? this.#limit;
-    return lowestFree < thresholdOf(this.#limit, use);
+    const limit = this.#probes.limit() ?? this.#limit;
+    // The lack of a limit is not remembered, since a simulated machine and the real one share this budget.
+    if (limit === undefined || limit === Number.POSITIVE_INFINITY) return true;
+    this.#limit = limit;
+    return this.#isBelow(limit, use);
+  }
+
+  #isBelow(limit: number, use: DescriptorUse): boolean {
+    return this.#probes.lowestFree() < thresholdOf(limit, use);
   }
 }
 
@@ -50,7 +54,7 @@ const ownBudget = new DescriptorBudget({
  * connection that they accept. Always true where the limit is unknown, which is outside Linux.
  */
 export function hasDescriptorFor(use: DescriptorUse): boolean {
-  return ownBudget.has(use);
+  return process.platform !== 'linux' || ownBudget.has(use);
 }
 
 function thresholdOf(limit: number, use: DescriptorUse): number {
