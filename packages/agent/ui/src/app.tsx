@@ -4,6 +4,7 @@ import { LogIn } from './access/log-in';
 import { client, storedToken, storeToken } from './data/api';
 import { useOnce } from './data/once';
 import { chosenDatacenter, linkTo, type Place, usePlace } from './data/place';
+import { mayLeave } from './data/unsaved';
 import { Empty, Facts } from './parts/page';
 import { useShortcuts } from './parts/shortcuts';
 import { menu, pageAt, viewAt, views } from './views';
@@ -50,7 +51,7 @@ export function App(): JSX.Element {
           {token === '' ? (
             <a href={linkTo('log-in')}>Log in</a>
           ) : (
-            <button type="button" onClick={() => keepToken('')}>
+            <button type="button" onClick={() => mayLeave() && keepToken('')}>
               Log out
             </button>
           )}
@@ -128,7 +129,10 @@ function Datacenters({ view }: { readonly view: string }): JSX.Element | null {
     <select
       aria-label="Datacenter"
       value={chosen}
-      onChange={({ currentTarget: { value: name } }) => {
+      onChange={({ currentTarget }) => {
+        const name = currentTarget.value;
+        // The page stays in its datacenter if the user keeps unsaved edits.
+        currentTarget.value = chosen ?? name;
         location.search = name === value[0] ? '' : `?dc=${encodeURIComponent(name)}`;
       }}
     >

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { mayLeave } from './unsaved';
 
 const SEARCH = '?search=';
 
@@ -56,11 +57,16 @@ export function placeOf(hash: string): Place {
   return { view, name: decoded(rest.join('/')) };
 }
 
-/** The place that the page's URL points to. */
+/** The place that the page's URL points to. A page with unsaved edits stays if the user says so. */
 export function usePlace(): Place {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
-    const turn = (): void => {
+    const turn = ({ oldURL }: HashChangeEvent): void => {
+      if (!mayLeave()) {
+        // The event cannot be canceled. Replacing the entry would, after Back, erase the page before.
+        history.pushState(null, '', oldURL);
+        return;
+      }
       setHash(location.hash);
       scrollTo(0, 0);
       // Move the focus to the new view, so that keyboards and screen readers continue there and not

@@ -2,6 +2,7 @@ import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useOnce, useSettled } from '../data/once';
+import { useUnsaved } from '../data/unsaved';
 import { CodeEditor } from '../parts/code-editor';
 import { Mark } from '../parts/mark';
 import { NewRollout } from '../rollouts/new-rollout';
@@ -38,6 +39,7 @@ export function DraftEditor({
   const isOvertaken = base?.ModifyIndex !== present?.ModifyIndex;
   const presentText = present === undefined ? '' : (textOf(present) ?? '');
   const maySave = !isOvertaken && (text !== presentText || present === undefined);
+  useUnsaved(text !== presentText && text !== (base === undefined ? '' : textOf(base)));
   const [isRollingOut, setRollingOut] = useState(false);
   const [chosenFormat, setFormat] = useState<Format>();
   const format = chosenFormat ?? formatOf(name, presentText || text);

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
+import { leaveSaved } from '../data/unsaved';
 import { Problem } from '../parts/controls';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
@@ -91,7 +92,7 @@ function Value({ name, isNew, present }: ValueProps): JSX.Element {
       setLast({ before, text: next });
       // A write under some key prefixes starts a rollout. Go to the rollout's page, because a
       // rollout is undone differently from a plain write.
-      if (rolloutId !== undefined) location.hash = linkTo('rollouts', rolloutId);
+      if (rolloutId !== undefined) leaveSaved(linkTo('rollouts', rolloutId));
     });
   };
   // Offer undo only while the key still holds the value that we wrote, so that it cannot discard a

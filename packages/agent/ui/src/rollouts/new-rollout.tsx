@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { client, reasonOf } from '../data/api';
 import { useOnce, useSettled } from '../data/once';
 import { linkTo } from '../data/place';
+import { leaveSaved } from '../data/unsaved';
 import { Field } from '../parts/controls';
 import { Form } from '../parts/form';
 import { Mark } from '../parts/mark';
@@ -61,7 +62,7 @@ function RolloutForm({
   const version = useSettled(JSON.stringify([draft, change.Index]));
   const { value: preview, error } = useOnce(() => send(true), version);
   const start = async (): Promise<void> => {
-    location.hash = linkTo('rollouts', (await send(false)).ID);
+    leaveSaved(linkTo('rollouts', (await send(false)).ID));
   };
   return (
     <Form title="Save as rollout" verb="Start rollout" onSubmit={start} onCancel={onClose}>
