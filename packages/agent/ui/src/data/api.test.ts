@@ -31,3 +31,11 @@ test("the agent's own 404 means that there is no such key, with or without a cod
   expect(await readKey(404, { 'X-Konsul-Error': 'NOT_FOUND' })).toBeUndefined();
   expect(await readKey(404, { 'X-Consul-Index': '7' })).toBeUndefined();
 });
+
+test('a reason does not tell how many agents have forwarded the request', async () => {
+  const text = 'rpc error making call: rpc error making call: Permission denied';
+  const headers = { 'X-Konsul-Error': 'DENIED' };
+  vi.stubGlobal('fetch', async () => new Response(text, { status: 403, headers }));
+  const error = await client.call('GET /v1/mirror').catch((thrown) => thrown);
+  expect(reasonOf(error as Error)).toBe('Permission denied');
+});

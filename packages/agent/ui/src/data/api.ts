@@ -85,7 +85,9 @@ export function isAclOff(error: unknown): boolean {
 /** The reason of a failed request, in words. */
 export function reasonOf(error: Error): string {
   if (!isApiError(error)) return error.message;
-  if (error.code !== 'UNREACHABLE') return error.detail.slice(0, REASON_LENGTH_MAX);
+  if (error.code !== 'UNREACHABLE') {
+    return error.detail.replace(/^(rpc error making call: )+/, '').slice(0, REASON_LENGTH_MAX);
+  }
   // `fetch` rejects with a TypeError if the connection fails, and tells no more than that.
   return error.cause instanceof TypeError
     ? 'The agent cannot be reached.'

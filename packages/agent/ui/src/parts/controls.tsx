@@ -8,8 +8,18 @@ interface TextProps {
   readonly onChange: (text: string) => void;
 }
 
+interface SearchProps extends TextProps {
+  /** Opens the first match. A list needs this if its rows follow the typed text with a delay. */
+  readonly onEnter?: (() => void) | undefined;
+}
+
+function openFirstRow(): void {
+  document.querySelector<HTMLElement>('main tbody a')?.click();
+}
+
 /** A search field that filters a list. Enter opens the first matching entry. */
-export function Search({ label, value, onChange }: TextProps): JSX.Element {
+export function Search(props: SearchProps): JSX.Element {
+  const { label, value, onChange, onEnter = openFirstRow } = props;
   return (
     <input
       class="search"
@@ -20,7 +30,7 @@ export function Search({ label, value, onChange }: TextProps): JSX.Element {
       value={value}
       onInput={(event) => onChange(event.currentTarget.value)}
       onKeyDown={({ key }) => {
-        if (key === 'Enter') document.querySelector<HTMLElement>('main tbody a')?.click();
+        if (key === 'Enter') onEnter();
       }}
     />
   );
@@ -109,38 +119,46 @@ interface ConfirmedProps {
 }
 
 /** A button for a change that cannot be undone. It asks first. */
-export function Confirmed({ label, onConfirm, children }: ConfirmedProps): JSX.Element {
+export function Confirmed(props: ConfirmedProps): JSX.Element {
   const [isAsking, setAsking] = useState(false);
-  const dialog = useRef<HTMLDialogElement>(null);
-  useEffect(() => {
-    if (isAsking) dialog.current?.showModal();
-  }, [isAsking]);
-  const close = (): void => dialog.current?.close();
   return (
     <>
       <button type="button" onClick={() => setAsking(true)}>
-        {label}
+        {props.label}
       </button>
-      {isAsking && (
-        <dialog ref={dialog} aria-label={label} onClose={() => setAsking(false)}>
-          <p>{children}</p>
-          <div class="actions">
-            <button type="button" onClick={close}>
-              Cancel
-            </button>
-            <button
-              class="main"
-              type="button"
-              onClick={() => {
-                close();
-                onConfirm();
-              }}
-            >
-              {label}
-            </button>
-          </div>
-        </dialog>
-      )}
+      {isAsking && <Question {...props} onClose={() => setAsking(false)} />}
     </>
+  );
+}
+
+/** A dialog that opens when it is rendered. `onClose` follows either answer. */
+export function Question({
+  label,
+  onConfirm,
+  onClose,
+  children,
+}: ConfirmedProps & { readonly onClose: () => void }): JSX.Element {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => dialog.current?.showModal(), []);
+  const close = (): void => dialog.current?.close();
+  return (
+    <dialog ref={dialog} aria-label={label} onClose={onClose}>
+      <p>{children}</p>
+      <div class="actions">
+        <button type="button" onClick={close}>
+          Cancel
+        </button>
+        <button
+          class="main"
+          type="button"
+          onClick={() => {
+            close();
+            onConfirm();
+          }}
+        >
+          {label}
+        </button>
+      </div>
+    </dialog>
   );
 }
