@@ -1,4 +1,5 @@
 import { BACKUP_INTERVALS_MAX } from '../../../../config/backup-service.js';
+import type { ImageOrigin } from '../archive.js';
 
 /**
  * The server that makes the backups. Its datacenter and node name are part of the file names, since
@@ -52,6 +53,29 @@ export function isBackupDue(
 ): boolean {
   if (newestAtMs === undefined || newestAtMs > at.nowMs) return true;
   return at.nowMs - newestAtMs >= at.intervalMs;
+}
+
+/** A backup that could be read. */
+export interface ReadBackup extends BackupFile {
+  readonly origin: ImageOrigin;
+}
+
+/**
+ * The backups that may be deleted in their turn: those since the server last lost its data. A loss
+ * shows as another cluster id, or as a lower index, since fixed node ids give the same cluster id
+ * again. The first backup after a loss is left out, because the growing index of the later ones
+ * would soon hide the loss.
+ *
+ * @param files - newest first.
+ */
+export function backupsSinceLoss(files: readonly ReadBackup[]): readonly ReadBackup[] {
+  const firstAt = files.findIndex(({ origin }, at) => {
+    const older = files[at + 1]?.origin;
+    if (older === undefined) return false;
+    const isOtherCluster = older.clusterId !== '' && older.clusterId !== origin.clusterId;
+    return isOtherCluster || older.index > origin.index;
+  });
+  return firstAt === -1 ? files : files.slice(0, firstAt);
 }
 
 /**

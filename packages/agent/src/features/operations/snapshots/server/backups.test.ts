@@ -15,6 +15,7 @@ const COMMAND_TIMEOUT_MS = 4 * INTERVAL_MS;
 let clock: VirtualClock;
 let disk: Disk;
 let state: string | undefined;
+let source: { clusterId: string; index: number };
 let isRestorable: boolean;
 let reports: { status: string; output: string }[];
 let failureCount: number;
@@ -41,7 +42,7 @@ function createBackups(
         state === undefined
           ? undefined
           : {
-              origin: { datacenter: 'dc1', clusterId: 'c', index: 7, term: 1 },
+              origin: { datacenter: 'dc1', term: 1, ...source },
               data: [Buffer.from(state)],
             },
       async rehearse(data) {
@@ -68,6 +69,7 @@ beforeEach(() => {
   clock.advanceBy(100 * INTERVAL_MS);
   disk = new VirtualDisk({ clock, rng: seededRng(1) });
   state = 'one';
+  source = { clusterId: 'c', index: 7 };
   isRestorable = true;
   reports = [];
   runs = [];
@@ -140,6 +142,68 @@ async function nextBackup(): Promise<void> {
     await nextReport(() => clock.advanceBy(durationMs));
   }
 }
+
+/** Restarts the server after an interval for each index, so that it makes a backup at that index. */
+async function backUpAt(clusterId: string, ...indexes: number[]): Promise<void> {
+  for (const index of indexes) {
+    backups.stop();
+    clock.advanceBy(INTERVAL_MS);
+    source = { clusterId, index };
+    backups = createBackups();
+    await nextReport(() => backups.start());
+  }
+}
+
+/** The indexes of the backups on the disk, oldest first. */
+async function keptIndexes(): Promise<(number | 'unreadable')[]> {
+  const indexes: (number | 'unreadable')[] = [];
+  for (const name of [...(await disk.list('/backups'))].sort()) {
+    const image = await openImage(await disk.readFile(`/backups/${name}`)).catch(() => undefined);
+    indexes.push(image?.origin.index ?? 'unreadable');
+  }
+  return indexes;
+}
+
+test.each([
+  ['another cluster id', 'new', 60],
+  ['the same cluster id, as with fixed node ids', 'c', 3],
+])('a server that has lost its data keeps the earlier backups, with %s', async (_, id, first) => {
+  await backUpAt('c', 30, 40, 50);
+  await backUpAt(id, first, 70, 80, 90, 100);
+  expect(await keptIndexes()).toEqual([40, 50, first, 90, 100]);
+});
+
+test('once the earlier backups are removed, the first of the new state goes, too', async () => {
+  await backUpAt('c', 50);
+  const [earlier] = await disk.list('/backups');
+  await backUpAt('c', 3, 4, 5);
+  await disk.remove(`/backups/${earlier}`);
+  await backUpAt('c', 6);
+  expect(await keptIndexes()).toEqual([5, 6]);
+});
+
+test('a backup from before the cluster had an id is deleted like any other', async () => {
+  await backUpAt('', 1);
+  await backUpAt('c', 2, 3, 4);
+  expect(await keptIndexes()).toEqual([3, 4]);
+});
+
+test('an unreadable file stays, and the backups around it are deleted', async () => {
+  await backUpAt('c', 1, 2);
+  const name = backupName(owner, clock.wallMs());
+  await writeFileAtomically(disk, '/backups', name, Buffer.from('damaged'));
+  await backUpAt('c', 3, 4, 5);
+  expect(await keptIndexes()).toEqual(['unreadable', 4, 5]);
+});
+
+test('a backup with a date in the future stays, and does not stop the deletion of others', async () => {
+  await backUpAt('c', 1);
+  const archive = await disk.readFile(`/backups/${backupName(owner, clock.wallMs())}`);
+  const name = backupName(owner, clock.wallMs() + 1000 * INTERVAL_MS);
+  await writeFileAtomically(disk, '/backups', name, archive);
+  await backUpAt('c', 2, 3, 4);
+  expect(await keptIndexes()).toEqual([3, 4, 1]);
+});
 
 async function startWithCommand(): Promise<void> {
   backups.stop();

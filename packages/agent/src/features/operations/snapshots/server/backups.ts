@@ -3,15 +3,17 @@ import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { hasBackupCommand } from '../../../../config/server-settings.js';
 import type { Offload } from '../../../../host.js';
 import type { TtlReport } from '../../../data/catalog/local-services.js';
-import { type ImageOrigin, openImage, packImage } from '../archive.js';
+import { type Image, type ImageOrigin, openImage, packImage } from '../archive.js';
 import { BackupCommand, type BackupCommandOptions } from './backup-command.js';
 import {
   type BackupOwner,
   backupName,
   backupStatus,
   backupsAmong,
+  backupsSinceLoss,
   isBackupDue,
   obsoleteBackups,
+  type ReadBackup,
   unfinishedBackups,
 } from './backup-rule.js';
 
@@ -54,7 +56,7 @@ export interface BackupsOptions extends BackupCommandOptions {
 /**
  * Makes backups from a server's own copy of the state. Each backup is read back from the disk and
  * restored in memory as a test. Older backups are deleted only after the new one has passed that
- * test.
+ * test, and never those from before a loss of the server's data.
  */
 export class Backups {
   readonly #options: BackupsOptions;
@@ -66,6 +68,8 @@ export class Backups {
    */
   #newestAtMs: number | undefined;
   #failure = '';
+  /** The origins of the files by name, so that each file is read only once. */
+  #origins = new Map<string, ImageOrigin>();
 
   constructor(options: BackupsOptions) {
     this.#options = options;
@@ -161,7 +165,8 @@ export class Backups {
     this.#failure = '';
     this.#command?.add(name);
     this.#options.conditions?.clear('backup-failing');
-    const files = backupsAmong(await disk.list(directory), owner);
+    this.#origins.set(name, image.origin);
+    const files = backupsSinceLoss(await this.#readBackups(owner, nowMs));
     for (const old of obsoleteBackups(files, { good: name, retainCount })) {
       if (old.name !== this.#command?.fileInUse) await disk.remove(`${directory}/${old.name}`);
     }
@@ -169,11 +174,43 @@ export class Backups {
     logger.info('backup made and restored in memory', { file: name, index, bytes: archive.length });
   }
 
-  async #rehearse(name: string): Promise<void> {
-    const { disk, settings, source } = this.#options;
+  /**
+   * The backups up to `nowMs`, newest first. A file that cannot be read, or whose date is later, is
+   * left out: nothing shows that the newest backup replaces it.
+   */
+  async #readBackups(owner: BackupOwner, nowMs: number): Promise<readonly ReadBackup[]> {
+    const { disk, settings } = this.#options;
+    const files: ReadBackup[] = [];
+    for (const file of backupsAmong(await disk.list(settings.directory), owner)) {
+      if (file.madeAtMs > nowMs) continue;
+      const origin = this.#origins.get(file.name) ?? (await this.#readOrigin(file.name));
+      if (origin !== undefined) files.push({ ...file, origin });
+    }
+    this.#origins = new Map(files.map(({ name, origin }) => [name, origin]));
+    return files;
+  }
+
+  async #readOrigin(name: string): Promise<ImageOrigin | undefined> {
+    try {
+      return (await this.#open(name)).origin;
+    } catch (error) {
+      this.#options.logger.warn('a backup cannot be read, and stays until you delete it', {
+        file: name,
+        error,
+      });
+      return undefined;
+    }
+  }
+
+  async #open(name: string): Promise<Image> {
+    const { disk, settings } = this.#options;
     const archive = await disk.readFile(`${settings.directory}/${name}`);
-    const { state } = await this.#options.offload(() => openImage(archive));
-    await source.rehearse(only(state));
+    return await this.#options.offload(() => openImage(archive));
+  }
+
+  async #rehearse(name: string): Promise<void> {
+    const { state } = await this.#open(name);
+    await this.#options.source.rehearse(only(state));
   }
 
   #failed(error: unknown): void {
