@@ -189,10 +189,11 @@ describe('kv', () => {
     [['kv', 'get', 'gone'], 1, '', 'Error! No key exists at: gone\n'],
     [
       ['kv', 'get', 'motd'],
-      0,
-      'hello\n',
-      'Warning: motd of this datacenter may not be read; this is the global key\n',
+      1,
+      '',
+      'Error querying Konsul agent: Unexpected response code: 403 (denied here); -global reads global/motd\n',
     ],
+    [['kv', 'get', '-global', 'motd'], 0, 'hello\n', ''],
     [
       ['kv', 'get', 'secret'],
       1,

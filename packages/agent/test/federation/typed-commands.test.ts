@@ -43,6 +43,20 @@ test('every kv command takes --global', () =>
     expect(await printed('get config/x')).toBe('own');
   }));
 
+test('a recursive delete needs a prefix, and / stands for all keys', () =>
+  inFederation({ clientCount: 1 }, async (scenario) => {
+    const konsul = commandsAt(scenario, 'dc1');
+    await konsul('kv set a 1');
+    // The second line ends with an empty argument, as from an unset variable.
+    for (const line of ['kv delete -recurse', 'kv delete -recurse ']) {
+      const stderr = expect.stringContaining('Missing PREFIX argument; "/" stands for all keys');
+      expect(await konsul(line)).toMatchObject({ code: 1, stdout: '', stderr });
+    }
+    expect((await konsul('kv get a')).stdout).toBe('1\n');
+    expect(await konsul('kv delete -recurse /')).toMatchObject({ code: 0 });
+    expect((await konsul('kv get -keys')).stdout).toBe('');
+  }));
+
 test('a delete warns of the global key that stays, if the token may read it', () =>
   inFederation({ clientCount: 1 }, async (scenario) => {
     const konsul = commandsAt(scenario, 'dc1');

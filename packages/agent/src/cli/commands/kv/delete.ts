@@ -11,7 +11,7 @@ const LOOKUP_MS = 5000;
 /** `kv delete`. Source: Consul's command of that name. */
 export const kvDelete: CliCommand = {
   usage: '[options] KEY_OR_PREFIX',
-  help: 'Removes a key or, with -recurse, all keys that begin with a prefix. It warns if a global key of that name stays.',
+  help: 'Removes a key or, with -recurse, all keys that begin with a prefix. The prefix must not be empty; / stands for all keys. It warns if a global key of that name stays.',
   flags: [
     ...writeFlags,
     ...booleanFlags({
@@ -28,9 +28,13 @@ export const kvDelete: CliCommand = {
     const isCas = flags.isOn('cas');
     const index = flags.text('modify-index');
     if (!isRecursive) requireKey(given);
-    // An unset variable must not delete the keys of a whole federation.
+    // An unset variable must not delete the keys of a whole federation or datacenter.
     if (given === '' && flags.isOn('global')) {
       const detail = 'Error! Missing PREFIX argument; the prefix of all global keys is global/';
+      throw new AgentError('INVALID_USAGE', detail);
+    }
+    if (isRecursive && (positionals[0] ?? '') === '') {
+      const detail = 'Error! Missing PREFIX argument; "/" stands for all keys';
       throw new AgentError('INVALID_USAGE', detail);
     }
     if (isRecursive && isCas) {

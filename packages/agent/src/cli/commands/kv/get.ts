@@ -23,7 +23,7 @@ const DETAIL_GAP_WIDTH = 6;
 /** `kv get`. Source: Consul's command of that name. */
 export const kvGet: CliCommand = {
   usage: '[options] [KEY_OR_PREFIX]',
-  help: 'Prints the value of a key or, with -recurse, all keys below a prefix with their values. If a single KEY does not exist or may not be read, the command prints global/KEY instead, if that exists; -recurse and -keys have no such fallback.',
+  help: 'Prints the value of a key or, with -recurse, all keys below a prefix with their values. If a single KEY does not exist, the command prints global/KEY instead, if that exists; -recurse and -keys have no such fallback.',
   flags: [
     ...serverFlags,
     ...formatFlag,
@@ -57,17 +57,17 @@ async function getPair(
   // First look for a key of this datacenter: it wins over a global key with the same name.
   const own = await lookUp(client, key);
   const { pair } = own.pair === undefined ? await lookUp(client, globalKey(key)) : own;
+  // A key that may not be read can exist, so the global value could be the wrong one. A refusal for
+  // the global key alone is expected if the token only covers the requested key.
+  if (own.refusal !== undefined) {
+    const advice = pair === undefined ? '' : `; -global reads ${pair.key}`;
+    throw new AgentError(own.refusal.code, own.refusal.detail + advice);
+  }
   if (pair === undefined) {
-    // If both reads are refused, report the refusal for the key that the user asked for. The
-    // refusal for the global key is expected if the token only covers the requested key.
-    if (own.refusal !== undefined) throw own.refusal;
     // Scripts poll for missing keys, and a folder may be large, so only a terminal gets a suggestion.
     if (host.progress !== undefined) suggestions.notFound(keysBeside(key), key);
     complain(`Error! No key exists at: ${key}`);
     return 1;
-  }
-  if (own.refusal !== undefined) {
-    complain(`Warning: ${key} of this datacenter may not be read; this is the global key`);
   }
   if (isJson) return sayJson(say, encoded(pair));
   if (flags.isOn('detailed')) host.stdout(dataFor(host, detailed(pair, flags.isOn('base64'))));
