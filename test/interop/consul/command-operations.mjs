@@ -32,8 +32,9 @@ const OTHERS = {
   'services deregister': (c) => c.pick('-id=own-2', ''),
   'operator raft list-peers': () => '',
   maint: (c) => c.pick('', '-disable', '-enable -disable'),
+  // The flag is always given, since its default differs from Consul's on purpose.
   lock: (c) =>
-    `${c.pick('', '-child-exit-code ')}-n=${c.pick(1, 1, 0)} cli/lock ${c.pick('true', 'false')}`,
+    `-child-exit-code${c.pick('=false', '')} -n=${c.pick(1, 1, 0)} cli/lock ${c.pick('true', 'false')}`,
 };
 
 function commands(table, isOutputCompared) {

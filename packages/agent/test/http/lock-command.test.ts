@@ -76,17 +76,36 @@ describe('konsul lock', () => {
     const { body } = await api.get('/v1/kv/jobs/nightly/.lock');
     expect(body).toContain(`"LockIndex":1,"Key":"jobs/nightly/.lock","Flags":3304740253564472344,`);
     host.children[0]?.end(1);
-    expect(await result).toMatchObject({ code: 0, stderr: '' });
+    expect(await result).toMatchObject({ code: 2, stderr: '' });
     expect([await keys(), parse(await api.get('/v1/session/list'))]).toEqual([[], []]);
   });
 
-  test('ends with the code of a failed program only with -child-exit-code', async () => {
-    const { host, result } = begin('-child-exit-code', '-shell=false', 'jobs', 'backup', '-v');
+  test.each([
+    [[], 2],
+    [['-child-exit-code'], 2],
+    [['-child-exit-code=false'], 0],
+  ])('after a failed program, with %j, exits with %i', async (flags, code) => {
+    const { host, result } = begin(...flags, '-shell=false', 'jobs', 'backup', '-v');
     await hasChild(host);
     expect(host.children[0]?.call).toMatchObject({ command: ['backup', '-v'] });
     host.children[0]?.end(9);
-    expect(await result).toMatchObject({ code: 2 });
+    expect(await result).toMatchObject({ code });
   });
+
+  test.each([
+    ['SIGTERM', [], 0],
+    ['SIGTERM', ['-child-exit-code'], 2],
+    ['SIGINT', [], 2],
+  ] as const)(
+    'after %s has ended the program, with %j, exits with %i',
+    async (signal, flags, code) => {
+      const { host, result } = begin(...flags, 'jobs', 'serve');
+      await hasChild(host);
+      host.signal(signal);
+      expect(await result).toMatchObject({ code });
+      expect(await keys()).toEqual([]);
+    },
+  );
 
   test('lets the next holder begin when the program has ended', async () => {
     const first = begin('jobs', 'a');
@@ -108,7 +127,7 @@ describe('konsul lock', () => {
     await hasChild(host);
     const [session] = parse(await api.get('/v1/session/list')) as { ID: string }[];
     await api.put(`/v1/session/destroy/${session?.ID}`);
-    expect(await result).toMatchObject({ code: 0 });
+    expect(await result).toMatchObject({ code: 2 });
     expect(host.children[0]?.signals).toEqual(['SIGTERM']);
   });
 

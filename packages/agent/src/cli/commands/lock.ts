@@ -31,7 +31,7 @@ export const lock: CliCommand = {
     ...serverFlags,
     ...booleanFlags({
       'child-exit-code':
-        'Exit with 2 if the program fails. By default, its failure is ignored and the exit code is 0.',
+        'Exit with 2 if the program fails. Default true, except after this command has got SIGTERM.',
       'pass-stdin': 'Let the program read standard input.',
       shell: 'Run the program in a shell. Default true.',
       verbose: 'Report what happens to the lock.',
@@ -53,7 +53,9 @@ export const lock: CliCommand = {
     const world: LockWorld = { ...context, signal: ending.signal };
     const interruption = new AbortController();
     let child: RunningProgram | undefined;
+    let isTerminated = false;
     const onSignal = (signal: ProcessSignal): void => {
+      if (signal === 'SIGTERM') isTerminated = true;
       if (signal === 'SIGHUP') child?.kill(signal);
       else interruption.abort();
     };
@@ -70,7 +72,12 @@ export const lock: CliCommand = {
       child = context.host.runProgram({ ...options.child, env });
       const isFine = await endWith(child, Promise.race([held.lost, interrupted]), context);
       await attempt('Lock release failed', held.release());
-      return isFine || !context.flags.isOn('child-exit-code') ? 0 : CHILD_FAILED;
+      // A service manager stops with SIGTERM, and takes any other exit code than 0 for a failure.
+      const isFailureReported =
+        context.flags.text('child-exit-code') === undefined
+          ? !isTerminated
+          : context.flags.isOn('child-exit-code');
+      return !isFine && isFailureReported ? CHILD_FAILED : 0;
     } finally {
       stopListening();
       ending.abort();
