@@ -32,6 +32,20 @@ test("a region's keys are copied only to names that stay in the region", () =>
     expect(seen.map(({ Value }) => Value)).not.toContain(btoa(SECRET));
   }));
 
+test('a token that may not read the regions still copies keys to another name', () =>
+  inRegionScene({}, async ({ federation, until, eu1, eu2 }) => {
+    await eu1.ok('PUT config', EU);
+    await eu1.ok('PUT kv/data/open', 'x');
+    await eu1.ok('PUT acl/policy', { Name: 'keys', Rules: 'operator = "deny"' });
+    const { AccessorID, SecretID } = await eu1.ok<api.AclToken>('PUT acl/token', {
+      Policies: [{ Name: 'keys' }],
+    });
+    await until(async () => (await eu2.ask(`GET acl/token/${AccessorID}`)).status === 200);
+    const result = await mirrorAt(federation, 'eu-2', '-from=eu-1 -to=copy/ data/', SecretID);
+    expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining('operator:read') });
+    expect((await eu2.key('copy/open'))?.value).toBe('x');
+  }));
+
 test('a local token, which the source takes for the anonymous one, deletes no hidden key', () =>
   inFederation({}, async ({ federation, dc1, dc2, inSync }) => {
     const rules = (Rules: string) => ({ Name: 'anonymous', Rules });
