@@ -157,7 +157,7 @@ function keyReads() {
     read('kv/global/?recurse&stale', 2000, 1000, MISSING),
     forOperators('kv/open/999?consistent', /"Value": ?"[^"]{533336}"/),
     forManagers('kv/classified/1', 1),
-    forOperators('global/history/global/app/0', /"Revision"/),
+    forManagers('global/history/global/app/0', /"Revision"/),
     forManagers('global/history/global/classified/0', /"Revision"/),
     forOperators('global/lock/global/app/0', /"Held"/),
     forOperators('global/usage', /"Items"/),

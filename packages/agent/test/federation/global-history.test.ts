@@ -17,7 +17,8 @@ async function valuesOf(caller: Caller, key: string): Promise<readonly (string |
 }
 
 /**
- * Checks that the history of a key names each writer, and that an undo needs the right to write.
+ * Checks that the history of a key names each writer, and that reading it and an undo need the right
+ * to write.
  */
 async function keysGoBack(dc1: Caller, dc2: Caller): Promise<void> {
   const token = await dc2.tokenWith('writer', 'key_prefix "global/app/" { policy = "write" }');
@@ -27,13 +28,17 @@ async function keysGoBack(dc1: Caller, dc2: Caller): Promise<void> {
   await dc1.ok('PUT kv/global/app/é?flags=7', 'good');
   await writer.ok('PUT kv/global/app/é', 'bad');
 
-  const [bad, good] = await reader.ok<Revision[]>('GET global/history/global/app/é');
+  const [bad, good] = await writer.ok<Revision[]>('GET global/history/global/app/é');
   expect(bad).toMatchObject({ Revision: 2, AccessorID: token.AccessorID, Datacenter: 'dc2' });
   expect(good).toMatchObject({ Revision: 1, Value: btoa('good'), Flags: 7, Datacenter: 'dc1' });
   expect(Date.parse(bad?.WrittenAt ?? '')).toBeGreaterThanOrEqual(startedAtMs);
-  expect((await reader.konsul('global history app/é')).stdout).toMatch(
+  expect((await writer.konsul('global history app/é')).stdout).toMatch(
     new RegExp(`^2 \\(current\\) +\\S+ +${token.AccessorID} +dc2 +"bad"$`, 'm'),
   );
+  expect(await reader.ask('GET global/history/global/app/é')).toMatchObject({
+    status: 403,
+    text: expect.stringContaining('key:write'),
+  });
   expect(await reader.ask('GET global/history/global/app/other')).toMatchObject({ status: 403 });
   expect(await reader.ask('PUT global/undo/global/app/é')).toMatchObject({ status: 403 });
   expect(await writer.ask('GET global/history/global/app/other')).toMatchObject({ status: 404 });

@@ -106,7 +106,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'GET /v1/coordinate/nodes': readNodes,
   'PUT /v1/coordinate/update': refused('node:write'),
   'PUT /v1/event/fire/*': refused('event:write'),
-  'GET /v1/global/history/*': refused('key:read'),
+  'GET /v1/global/history/*': refused('key:write'),
   'GET /v1/global/lock/*': refused('key:read'),
   'PUT /v1/global/lock/*': refused('key:write'),
   'PUT /v1/global/undo/*': refused('key:write'),

@@ -22,7 +22,7 @@ const NOT_RECORDING =
 /** `global history`. */
 export const globalHistory: CliCommand = {
   usage: '[options] KEY',
-  help: `Shows the last values of a global entry, newest first, each with its time and the accessor id of the token that wrote it. The secrets of ACL tokens are hidden; the values of keys are shown. ${KEY_FORMS}`,
+  help: `Shows the last values of a global entry, newest first, each with its time and the accessor id of the token that wrote it. The secrets of ACL tokens are hidden; the values of keys are shown, so the history of a key needs key:write. ${KEY_FORMS}`,
   flags: [
     ...serverFlags,
     ...valueFlags({

@@ -15,7 +15,8 @@ import type { EntryType } from './entry-type.js';
 const keyType: EntryType = {
   prefix: GLOBAL_PREFIX,
   keyOf: (name) => GLOBAL_PREFIX + name,
-  readDemands: (name) => [{ resource: 'key', name: GLOBAL_PREFIX + name, access: 'read' }],
+  // Old values include secrets that were overwritten or deleted to hide them from the key's readers.
+  readDemands: (name) => [{ resource: 'key', name: GLOBAL_PREFIX + name, access: 'write' }],
   restore: (transaction, { key, wanted }) =>
     wanted === undefined
       ? globalKeys.delete(transaction, key)
