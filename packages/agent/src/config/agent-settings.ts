@@ -288,7 +288,10 @@ export const serverFields = {
 
 /** Settings for the services, checks and logs of this machine. */
 export const machineFields = {
-  enableScriptChecks: ['flag', 'Allow checks that run programs, from files and from the API.'],
+  enableScriptChecks: [
+    'flag',
+    'Allow checks that run programs, from files and from the API. A caller on another machine needs a token, a client certificate or `http_config.allow_write_http_from`.',
+  ],
   enableLocalScriptChecks: ['flag', 'Allow checks that run programs, from files only.'],
   enableAgentTlsForChecks: [
     'flag',

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { isIP } from 'node:net';
+import { isIP, type Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import type { CancelSignal } from '@konsul/runtime';
 import { type AclDemand, type AclPermissions, denial } from '../../request/access-rule.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
@@ -122,6 +123,21 @@ export class ApiRequest {
   /** The address that the connection comes from, which may be that of a proxy. */
   get connectionAddress(): string {
     return this.#parts.callerAddress;
+  }
+
+  /** Whether the caller is this process, or calls by a Unix socket, loopback or the agent's own address. */
+  get isFromThisMachine(): boolean {
+    const { message, callerAddress } = this.#parts;
+    const socket: Socket | undefined = message.socket;
+    if (socket === undefined) return true;
+    // A TCP connection that was reset early has no remote address either.
+    if (callerAddress === '') return !socket.destroyed && socket.localAddress === undefined;
+    return /^(?:127\.|::1$)/.test(callerAddress) || socket.remoteAddress === socket.localAddress;
+  }
+
+  /** Whether the caller has shown a certificate that the listener trusts. */
+  get hasClientCertificate(): boolean {
+    return (this.#parts.message.socket as TLSSocket | undefined)?.authorized === true;
   }
 
   /**

@@ -25,6 +25,7 @@ import {
   toRegisterCheck,
   unknownCheck,
 } from './local-rights.js';
+import { refuseRemoteScripts } from './remote-scripts.js';
 
 /** The rights to change a check: on its service, or on the node if the check has no service. */
 const changing: readonly AclRight[] = ['service:write', 'node:write'];
@@ -99,6 +100,7 @@ async function registerCheck(
     if (!check.serviceId) throw needsLocalAgent('A check without a ServiceID');
     if (await caller.edit({ type: 'add-check', id: check.serviceId, check })) return done();
   }
+  await refuseRemoteScripts(context.config, request, [check]);
   await changeOwn(
     request,
     () => toRegisterCheck(check, services, context.config.nodeName),

@@ -23,6 +23,7 @@ import {
   toRegister,
   unknownService,
 } from './local-rights.js';
+import { refuseRemoteScripts } from './remote-scripts.js';
 
 /** The routes of this agent's services. */
 export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRoute[] {
@@ -203,7 +204,8 @@ async function registerService(
 ): Promise<AnswerTo<'PUT /v1/agent/service/register'>> {
   const { local, config } = context;
   const body = await request.json(serviceRegistrationBody);
-  noteUnusedContainer(request, [...body.checks, ...(body.sidecar?.checks ?? [])]);
+  const allChecks = [...body.checks, ...(body.sidecar?.checks ?? [])];
+  noteUnusedContainer(request, allChecks);
   const registration: ServiceRegistration = {
     service: body.service,
     checks: body.checks,
@@ -218,6 +220,7 @@ async function registerService(
     await caller.register(registration);
     return done();
   }
+  await refuseRemoteScripts(config, request, allChecks);
   await changeOwn(
     request,
     () => toRegister(registration, local.services, config.nodeName),
