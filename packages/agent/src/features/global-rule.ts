@@ -53,6 +53,8 @@ export interface GlobalRule<Request, Response> {
   mayRevoke?(request: Request): boolean;
   /** Whether the request takes or releases a lock on a global key, which the primary does in its own log. */
   isAboutLock?(request: Request): boolean;
+  /** Whether such a request can give the lock a holder, unlike one that only releases or checks it. */
+  takesLock?(request: Request): boolean;
   /** Whether the request's conditions held. Default: they did. */
   isMet?(response: Response): boolean;
   /** Replaces each modify index that the request compares with, always in the same order. */

@@ -73,7 +73,7 @@ test('an area counts as a link before it works', () =>
     expect(await dc2.ask('PUT kv/global/a', 'x')).toMatchObject(WAITS);
   }));
 
-test('without any link only locks wait, and data of its own lets a datacenter stand alone', () => {
+test('without any link only locks wait, and with data of its own they wait for an operator', () => {
   const lines: string[] = [];
   const onLog: FederationOptions['onLog'] = (_, line) => void lines.push(line);
   const options = { topology: 'areas', config: idlePrimary, onLog } as const;
@@ -85,8 +85,17 @@ test('without any link only locks wait, and data of its own lets a datacenter st
     await dc2.ok('PUT kv/global/a', 'x');
     expect(lines.filter((line) => line.includes('to which no link is configured'))).toHaveLength(1);
 
-    expect((await dc2.ask(LOCK)).headers['x-konsul-error']).toBe('NOT_FEDERATED');
-    expect(await lockBySession(dc2)).toMatchObject({ status: 200 });
+    const { ID } = await dc2.ok<{ ID: string }>('PUT session/create', { Checks: [] });
+    const inTxn = (Verb: string): Promise<unknown> =>
+      dc2.ask('PUT txn', [{ KV: { Verb, Key: 'global/a', Session: ID } }]);
+    expect(await dc2.ask(LOCK)).toMatchObject(WAITS);
+    expect((await dc2.ask(LOCK)).text).toMatch(/datacenter federate", or remove the setting/);
+    expect(await lockBySession(dc2)).toMatchObject(WAITS);
+    expect(await inTxn('lock')).toMatchObject(WAITS);
+    // Releases reach the store, which finds no holder.
+    expect(await dc2.ok(`PUT kv/global/a?release=${ID}`)).toBe(false);
+    expect(await inTxn('unlock')).toMatchObject({ status: 409 });
+    expect(await dc2.ok(`PUT kv/cron?acquire=${ID}`)).toBe(true);
     expect(await causesAt(dc2)).toEqual({});
 
     heal();
@@ -95,5 +104,6 @@ test('without any link only locks wait, and data of its own lets a datacenter st
     await dc2.ok('POST operator/area', { PeerDatacenter: 'dc1', RetryJoin });
     await until(async () => 'own-global-data' in (await causesAt(dc2)));
     await dc2.ok('PUT kv/global/b', 'x');
+    expect(await lockBySession(dc2)).toMatchObject(WAITS);
   });
 });

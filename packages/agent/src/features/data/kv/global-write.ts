@@ -13,6 +13,7 @@ export const globalKvRule: GlobalRule<KvCommand | LockCommand, boolean> = {
   isAboutLock: (command) =>
     (command.type === 'kv-acquire' || command.type === 'kv-release') &&
     command.key.startsWith(GLOBAL_PREFIX),
+  takesLock: ({ type }) => type === 'kv-acquire',
   subjects: (command) => [
     'prefix' in command
       ? { type: 'delete-tree', prefix: command.prefix }

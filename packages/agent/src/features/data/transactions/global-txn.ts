@@ -18,6 +18,7 @@ function subjectsOf({ verb, kv }: TxnOperation): readonly Subject[] {
 export const globalTxnRule: GlobalRule<LoggedTxn, readonly TxnItem[]> = {
   isGlobal: ({ operations }) => operations.every(isGlobal) && !operations.some(isAboutLock),
   isAboutLock: ({ operations }) => operations.some(isGlobal) && operations.some(isAboutLock),
+  takesLock: ({ operations }) => operations.some((one) => one.verb === 'lock' && isGlobal(one)),
   subjects: ({ operations }) => operations.flatMap(subjectsOf),
   run: (transaction, request) => applyTxn(transaction, request),
   isMet: (items) => items.every(({ error }) => error === undefined),

@@ -9,7 +9,7 @@ export interface DataLossGuard {
    * Call it on the leader before a caller's write of global data.
    *
    * @param entry - the log entry that would execute the write outside a federation, if there is one.
-   * @param isLock - whether the request concerns a lock, which must have one holder in all datacenters.
+   * @param isLock - whether the request asks for a lock, which must have one holder in all datacenters.
    * @throws RequestError `NOT_READY` if the data may belong to a federation that would never see it.
    */
   requireOwnData(entry: Uint8Array | undefined, isDurable: boolean, isLock?: boolean): void;

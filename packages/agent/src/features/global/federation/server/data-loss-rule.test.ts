@@ -72,7 +72,9 @@ test.each<[Partial<LoneFacts>, string]>([
 test.each<[Partial<LoneFacts>, boolean]>([
   [{}, true],
   [{ configured: 'dc1' }, true],
-  [HOLDING, true],
+  [HOLDING, false],
+  [{ ...HOLDING, ...ANSWERED }, false],
+  [{ ...HOLDING, unanswered: [] }, false],
   [{ configured: 'dc2', joinState: 'removed', isRemoved: true }, true],
   [{ ...JOINING, ...ANSWERED }, false],
   [{ ...JOINING, unanswered: [] }, false],

@@ -53,7 +53,8 @@ export function loneWriteBlocker(facts: LoneFacts, write: LoneWrite): string | u
   if (write.isDurable && wantsElections && facts.isNew && facts.answered.length === 0)
     return JUST_STARTED;
   if (facts.joinState !== 'settled') {
-    const text = `it has yet to join "${configured}", which primary_datacenter names; "konsul explain" says why`;
+    const advice = facts.joinState === 'holding-data' ? JOIN_OR_STAY : '"konsul explain" says why';
+    const text = `it has yet to join "${configured}", which primary_datacenter names; ${advice}`;
     return mustJoinFirst(facts, write) ? text : undefined;
   }
   const expectsOthers = wantsElections || (write.isDurable && configured !== undefined);
@@ -64,6 +65,8 @@ function mustJoinFirst(facts: LoneFacts, { isDurable, isLock }: LoneWrite): bool
   const isDoubted = doubtOf(facts) !== undefined;
   // With items of its own, it does not join until an operator says so.
   if (facts.joinState === 'holding-data') {
+    // The named primary grants the same locks.
+    if (isLock) return true;
     return isDurable && (isDoubted || !facts.answered.includes(facts.configured ?? ''));
   }
   // Without any link, the setting may be left over. Only a lock or a durable write needs the others.
@@ -112,4 +115,6 @@ const ELECTING =
   'it is set to take part in automatic failover, knows no other member of a federation';
 const JUST_STARTED =
   'it has just started, and the other datacenters may still count it as a member';
+const JOIN_OR_STAY =
+  'link it and run "konsul datacenter federate", or remove the setting if it is meant to stand alone';
 const NOBODY = 'no other datacenter has answered';

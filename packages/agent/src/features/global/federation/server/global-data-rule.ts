@@ -56,7 +56,8 @@ function routeWrite(
   const isGlobal =
     hasGlobalRule(endpoint) && endpoint.global.isGlobal?.(request, holder.state) !== false;
   const isLock = endpoint.global?.isAboutLock?.(request) === true;
-  if (isGlobal || isLock) dataLossGuard.requireOwnData(command, isDurable === true, isLock);
+  const takesLock = isLock && endpoint.global?.takesLock?.(request) === true;
+  if (isGlobal || isLock) dataLossGuard.requireOwnData(command, isDurable === true, takesLock);
   if (hasGlobalRule(endpoint) && requests.takes(endpoint, request)) {
     const caller = { token, isDurable, may: globalPermissions(may), signal, checkAgain };
     return requests.write(endpoint, request, caller).then(resultOf);
