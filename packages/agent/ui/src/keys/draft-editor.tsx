@@ -20,6 +20,7 @@ interface DraftEditorProps {
   readonly name: string;
   readonly draft: Draft;
   readonly present: api.KvPair | undefined;
+  readonly isSaving: boolean;
   readonly onChange: (draft: Draft | undefined) => void;
   readonly onSave: () => Promise<void>;
 }
@@ -32,13 +33,14 @@ export function DraftEditor({
   name,
   draft,
   present,
+  isSaving,
   onChange,
   onSave,
 }: DraftEditorProps): JSX.Element {
   const { base, text } = draft;
   const isOvertaken = base?.ModifyIndex !== present?.ModifyIndex;
   const presentText = present === undefined ? '' : (textOf(present) ?? '');
-  const maySave = !isOvertaken && (text !== presentText || present === undefined);
+  const maySave = !isOvertaken && !isSaving && (text !== presentText || present === undefined);
   useUnsaved(text !== presentText && text !== (base === undefined ? '' : textOf(base)));
   const [isRollingOut, setRollingOut] = useState(false);
   const [chosenFormat, setFormat] = useState<Format>();

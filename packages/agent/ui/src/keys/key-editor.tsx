@@ -2,15 +2,15 @@ import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
-import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
-import { leaveSaved } from '../data/unsaved';
-import { Problem } from '../parts/controls';
+import { Confirmed, Problem } from '../parts/controls';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { type Draft, DraftEditor } from './draft-editor';
 import { FolderPath } from './folder-path';
-import { isGlobal, textOf, writeOver } from './key-value';
+import { IfWritable, useObstacle } from './if-writable';
+import { bytesOf, isGlobal, type Step, textOf } from './key-value';
+import { useWrites } from './writes';
 
 interface KeyProps {
   readonly name: string;
@@ -54,15 +54,6 @@ function Key({ name, isNew }: Required<KeyProps>): JSX.Element {
   );
 }
 
-/**
- * A write made on this page: the entry before the write, and the text that was written. In both
- * fields, undefined means that the key does not exist.
- */
-interface Step {
-  readonly before: api.KvPair | undefined;
-  readonly text: string | undefined;
-}
-
 interface ValueProps extends Required<KeyProps> {
   /** The entry as it is now; undefined if the key does not exist. */
   readonly present: api.KvPair | undefined;
@@ -72,82 +63,88 @@ function Value({ name, isNew, present }: ValueProps): JSX.Element {
   const [draft, setDraft] = useState<Draft | undefined>(
     isNew && present === undefined ? { base: undefined, text: '' } : undefined,
   );
-  const [last, setLast] = useState<Step>();
-  const action = useAction();
+  const [isTaken] = useState(isNew && present !== undefined);
+  const obstacle = useObstacle(name, 'write');
+  const { action, write, undoable, progress } = useWrites(name, present, (step, base) =>
+    setDraft((open) => {
+      if (open === undefined || open.base?.ModifyIndex !== step.before?.ModifyIndex) return open;
+      // Keep what the user has typed since the write was sent.
+      return open.text === step.value ? undefined : { base, text: open.text };
+    }),
+  );
   const text = present === undefined ? '' : textOf(present);
-  if (text === undefined) {
-    return <Empty>The value is binary, so it cannot be shown or edited here.</Empty>;
-  }
-  const write = async (
-    before: api.KvPair | undefined,
-    next: string | undefined,
-    flags?: api.Uint64,
-  ): Promise<void> => {
-    // Ignore a click while a write is running: a double click would send a second write, which
-    // would fail because the first has changed the key.
-    if (action.isBusy) return;
-    await action.run(async () => {
-      const rolloutId = await writeOver(name, before, { text: next, flags });
-      setDraft(undefined);
-      setLast({ before, text: next });
-      // A write under some key prefixes starts a rollout. Go to the rollout's page, because a
-      // rollout is undone differently from a plain write.
-      if (rolloutId !== undefined) leaveSaved(linkTo('rollouts', rolloutId));
-    });
-  };
-  // Offer undo only while the key still holds the value that we wrote, so that it cannot discard a
-  // later change.
-  const undoable = last !== undefined && last.text === (present && text) ? last : undefined;
-  const isAwaited =
-    last !== undefined && !undoable && last.before?.ModifyIndex === present?.ModifyIndex;
+  const undo = ({ before }: Step): Promise<void> =>
+    write({ before: present, value: before && bytesOf(before), flags: before?.Flags });
   return (
     <>
+      {isTaken && present !== undefined && (
+        <p class="notice" role="alert">
+          <Mark tone="warning">A key of this name exists already.</Mark> This page shows it.
+        </p>
+      )}
       {draft === undefined ? (
         <>
-          {present === undefined || text === '' ? (
-            <Empty>{present === undefined ? 'There is no such key.' : 'The value is empty.'}</Empty>
-          ) : (
-            <pre class="value">{text}</pre>
-          )}
-          <div class="actions">
-            <button class="main" type="button" onClick={() => setDraft({ base: present, text })}>
-              {present === undefined ? 'Create' : 'Edit'}
-            </button>
-            {present !== undefined && (
-              <button
-                type="button"
-                disabled={action.isBusy}
-                onClick={() => write(present, undefined)}
-              >
-                Delete
-              </button>
-            )}
-            {undoable !== undefined && (
-              <button
-                type="button"
-                disabled={action.isBusy}
-                onClick={() =>
-                  write(present, undoable.before && textOf(undoable.before), undoable.before?.Flags)
-                }
-              >
-                Undo your last change
-              </button>
-            )}
-            {isAwaited && (
-              <span role="status">The change was accepted, and is not visible here yet.</span>
-            )}
-          </div>
+          <Content present={present} text={text} />
+          <IfWritable obstacle={obstacle}>
+            <fieldset class="actions" disabled={action.isBusy}>
+              {text !== undefined && (
+                <button
+                  class="main"
+                  type="button"
+                  onClick={() => setDraft({ base: present, text })}
+                >
+                  {present === undefined ? 'Create' : 'Edit'}
+                </button>
+              )}
+              {present !== undefined && (
+                <Confirmed
+                  label="Delete"
+                  onConfirm={() => write({ before: present, value: undefined })}
+                >
+                  This deletes the key {name}
+                  {isGlobal(name) && ' in every datacenter'}. Its page offers an undo until you
+                  leave or reload it.
+                </Confirmed>
+              )}
+              {undoable !== undefined && (
+                <button type="button" onClick={() => undo(undoable)}>
+                  Undo your last change
+                </button>
+              )}
+            </fieldset>
+          </IfWritable>
         </>
       ) : (
-        <DraftEditor
-          name={name}
-          draft={draft}
-          present={present}
-          onChange={setDraft}
-          onSave={() => write(draft.base, draft.text)}
-        />
+        <>
+          {obstacle !== undefined && <p class="notice">{obstacle.text}</p>}
+          <DraftEditor
+            name={name}
+            draft={draft}
+            present={present}
+            isSaving={action.isBusy}
+            onChange={setDraft}
+            onSave={() => write({ before: draft.base, value: draft.text })}
+          />
+        </>
       )}
+      <p class="small" role="status">
+        {progress}
+      </p>
       <Problem action={action} />
     </>
   );
+}
+
+function Content({
+  present,
+  text,
+}: {
+  readonly present: api.KvPair | undefined;
+  readonly text: string | undefined;
+}): JSX.Element {
+  if (present === undefined) return <Empty>There is no such key.</Empty>;
+  if (text === undefined) {
+    return <Empty>The value is binary, so it cannot be shown or edited here.</Empty>;
+  }
+  return text === '' ? <Empty>The value is empty.</Empty> : <pre class="value">{text}</pre>;
 }

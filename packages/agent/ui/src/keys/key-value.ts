@@ -6,9 +6,14 @@ export function isGlobal(name: string): boolean {
   return name.startsWith('global/');
 }
 
+/** The bytes of a value. */
+export function bytesOf({ Value }: Pick<api.KvPair, 'Value'>): Uint8Array {
+  return Uint8Array.from(atob(Value ?? ''), (character) => character.charCodeAt(0));
+}
+
 /** A value as text; undefined if it is binary, which editing would damage. */
-export function textOf({ Value }: Pick<api.KvPair, 'Value'>): string | undefined {
-  const bytes = Uint8Array.from(atob(Value ?? ''), (character) => character.charCodeAt(0));
+export function textOf(pair: Pick<api.KvPair, 'Value'>): string | undefined {
+  const bytes = bytesOf(pair);
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
@@ -28,7 +33,7 @@ export function withLineEndsOf(original: string, text: string): string {
 /** The next state of a key. */
 export interface Wanted {
   /** The new value; undefined deletes the key. */
-  readonly text: string | undefined;
+  readonly value: string | Uint8Array | undefined;
   /** The number that is stored with the value. Default: the present one. */
   readonly flags?: api.Uint64 | undefined;
 }
@@ -44,15 +49,29 @@ export interface Wanted {
 export async function writeOver(
   name: string,
   read: api.KvPair | undefined,
-  { text, flags = read?.Flags ?? 0 }: Wanted,
+  { value, flags = read?.Flags ?? 0 }: Wanted,
 ): Promise<string | undefined> {
   const params = { key: name };
   const cas = read?.ModifyIndex ?? 0;
-  const answer = await (text === undefined
+  const answer = await (value === undefined
     ? client.request('DELETE /v1/kv/*key', { params, query: { cas } })
-    : client.request('PUT /v1/kv/*key', { params, query: { cas, flags }, body: text }));
+    : client.request('PUT /v1/kv/*key', { params, query: { cas, flags }, body: value }));
   if (answer.json()) return answer.header('X-Konsul-Rollout');
   throw new Error('Nothing was changed: somebody else has just written this key.');
+}
+
+/** A write that a page has sent: the entry before it, and the value. Undefined means no key. */
+export interface Step extends Wanted {
+  readonly before: api.KvPair | undefined;
+}
+
+/** Whether a key is in the state that a write asked for. This needs no answer to the write. */
+export function hasArrived({ before, value }: Step, present: api.KvPair | undefined): boolean {
+  if (before?.ModifyIndex === present?.ModifyIndex) return false;
+  if (value === undefined || present === undefined) return value === present;
+  if (typeof value === 'string') return value === textOf(present);
+  const bytes = bytesOf(present);
+  return bytes.length === value.length && bytes.every((byte, at) => byte === value[at]);
 }
 
 /** The change of a rollout that has the effect and the condition of {@link writeOver}. */

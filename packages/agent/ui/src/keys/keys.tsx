@@ -1,14 +1,16 @@
 import type * as api from '@konsul/client/api';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
-import { useSettled } from '../data/once';
+import { useOnce, useSettled } from '../data/once';
 import { linkTo } from '../data/place';
 import { countOf, sizeOf } from '../data/words';
 import { Choice, Field, Search } from '../parts/controls';
 import { Form } from '../parts/form';
 import { Empty, Freshness } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
+import { DeleteFolder } from './delete-folder';
 import { FolderPath } from './folder-path';
 
 /**
@@ -20,6 +22,7 @@ export function Keys({ name: folder }: { readonly name: string }): JSX.Element {
   const [isInValues, setInValues] = useState(false);
   const [isCreating, setCreating] = useState(false);
   const sought = useSettled(typed.trim());
+  const openFirst = useOpenFirst(typed.trim(), isInValues);
   return (
     <>
       {folder !== '' && <FolderPath name={folder} />}
@@ -27,7 +30,7 @@ export function Keys({ name: folder }: { readonly name: string }): JSX.Element {
       {folder === '' && <p class="lead">The key-value store. Slashes in the names make folders.</p>}
       {isCreating && <NewKey folder={folder} onClose={() => setCreating(false)} />}
       <div class="tools">
-        <Search label="Search all keys" value={typed} onChange={setTyped} />
+        <Search label="Search all keys" value={typed} onChange={setTyped} onEnter={openFirst} />
         <Choice label="Search values, too" isOn={isInValues} onChange={setInValues} />
         {!isCreating && (
           <button class="main" type="button" onClick={() => setCreating(true)}>
@@ -42,6 +45,27 @@ export function Keys({ name: folder }: { readonly name: string }): JSX.Element {
       )}
     </>
   );
+}
+
+/**
+ * Returns a function that opens the first key which a search finds. It asks the agent itself, since
+ * the rows may still be those of an earlier search. A change of the search cancels it.
+ */
+function useOpenFirst(search: string, values: boolean): (() => void) | undefined {
+  const [entered, setEntered] = useState<string>();
+  const query = { stale: true, search, values };
+  const version = JSON.stringify(query);
+  const open = async (signal: AbortSignal): Promise<void> => {
+    try {
+      if (entered !== version) return;
+      const [first] = (await client.call('GET /v1/internal/ui/keys', { query, signal })).Keys;
+      if (first !== undefined) location.hash = linkTo('keys', first.Key);
+    } finally {
+      if (!signal.aborted) setEntered(undefined);
+    }
+  };
+  useOnce(open, `${version} ${entered}`);
+  return search === '' ? undefined : () => setEntered(version);
 }
 
 function NewKey({
@@ -133,6 +157,7 @@ function Folder({ folder }: { readonly folder: string }): JSX.Element {
           columns={[{ title: counts.join(', '), cell }]}
         />
       )}
+      {counts.length > 0 && folder.endsWith('/') && <DeleteFolder folder={folder} />}
     </>
   );
 }
