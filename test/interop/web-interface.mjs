@@ -13,6 +13,7 @@ import * as closed from './web-interface/closed-steps.mjs';
 import { createCluster, ROOT } from './web-interface/cluster.mjs';
 import * as daily from './web-interface/daily-steps.mjs';
 import * as instances from './web-interface/instance-steps.mjs';
+import * as keys from './web-interface/key-steps.mjs';
 import * as outage from './web-interface/outage-steps.mjs';
 import * as pages from './web-interface/page-steps.mjs';
 import { steerRollouts } from './web-interface/rollout-steps.mjs';
@@ -31,6 +32,15 @@ const closedSteps = [
   closed.rollOutKey,
   closed.useMenuOnPhone,
   closed.followConsulLink,
+];
+
+const keySteps = [
+  keys.keepUnsavedEdit,
+  keys.loseAnswer,
+  keys.enterAtOnce,
+  keys.deleteBinaryAndFolder,
+  keys.undoGlobalChanges,
+  keys.meetReadOnlyKeys,
 ];
 
 const serviceSteps = [
@@ -79,6 +89,10 @@ const tours = {
     create: (directory) =>
       createClosedFederation(directory, { frankfurt: 1, oregon: 1, singapore: 1 }),
     steps: closedSteps,
+  },
+  keys: {
+    create: (directory) => createClosedFederation(directory, { frankfurt: 1, oregon: 1 }),
+    steps: keySteps,
   },
   services: { create: services.createWithClient, steps: serviceSteps },
   instances: { create: instances.createWithFailover, steps: instanceSteps },

@@ -24,7 +24,7 @@ export async function editAgainstOther(visitor, { servers: [agent] }) {
   await page.getByLabel('Value').press('Control+Enter');
   await visitor.press('Undo your last change');
   await shows('hello from elsewhere');
-  await visitor.press('Delete');
+  await visitor.confirm('Delete');
   await visitor.sees('There is no such key.');
   await visitor.press('Undo your last change');
   await shows('hello from elsewhere');

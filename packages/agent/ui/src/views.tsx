@@ -15,6 +15,7 @@ import { FederationMap } from './cluster/map';
 import { Now } from './cluster/now';
 import { Servers } from './cluster/servers';
 import type { Place } from './data/place';
+import { History } from './history/history';
 import { KeyEditor } from './keys/key-editor';
 import { Keys } from './keys/keys';
 import { Sessions } from './keys/sessions';
@@ -63,6 +64,7 @@ export const views: readonly View[] = Object.values(menu).flat();
 /** Pages that belong to an entry of the menu, by the first segments of their URLs. */
 const subviews = new Map<string, { readonly of: string; readonly Page: View['List'] }>([
   ['instances', { of: 'services', Page: Instance }],
+  ['history', { of: 'changes', Page: History }],
   ['folder', { of: 'keys', Page: Keys }],
   ['new-key', { of: 'keys', Page: ({ name }) => <KeyEditor name={name} isNew /> }],
 ]);

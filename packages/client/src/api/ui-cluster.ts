@@ -142,7 +142,10 @@ export interface UiDatacenter {
 export interface UiChange {
   /** By the clock of the server that noticed the change. */
   readonly Time: Timestamp;
-  /** `check`, `service`, `instance`, `member`, `leader`, `link`, `key`, `entry` or `rollout`. */
+  /**
+   * `check`, `service`, `instance`, `member`, `leader`, `link`, `key`, `entry`, `policy`, `role`,
+   * `token` or `rollout`.
+   */
   readonly Kind: string;
   /** The name of what changed. For a config entry, its kind. */
   readonly Subject: string;
@@ -161,8 +164,8 @@ export interface UiChange {
    */
   readonly After: string;
   /**
-   * The beginning of a check's output, a rollout's progress or reason, or a link's relays or fault;
-   * may be empty.
+   * The beginning of a check's output, a rollout's progress or reason, a link's relays or fault, or
+   * the id of a policy, a role or a token; may be empty.
    */
   readonly Detail: string;
   /** Only with `of-service`: the change of global data just before a passing check failed. */

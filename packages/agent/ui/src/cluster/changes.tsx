@@ -6,6 +6,7 @@ import { useLive } from '../data/follow';
 import { useOnce } from '../data/once';
 import { linkTo } from '../data/place';
 import { matching, momentOf, shortTimeOf } from '../data/words';
+import { entryOf } from '../history/revisions';
 import { Search } from '../parts/controls';
 import { Mark, type Tone } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
@@ -29,7 +30,7 @@ const KINDS: Readonly<Record<string, readonly string[]>> = {
   Members: ['member'],
   Leaders: ['leader'],
   Links: ['link'],
-  'Global data': ['key', 'entry', 'rollout'],
+  'Global data': ['key', 'entry', 'policy', 'role', 'token', 'rollout'],
 };
 
 /** The page of the latest changes, the newest first. `name` is the initial search text. */
@@ -144,7 +145,7 @@ function ChangeList({ changes }: { readonly changes: readonly api.UiChange[] }):
             <Mark tone={TONES[change.After] ?? 'quiet'} href={pageOf(change)}>
               {sentenceOf(change)}
             </Mark>
-            {change.Detail !== '' && <p class="small">{change.Detail}</p>}
+            <Detail change={change} />
           </div>
         </li>
       ))}
@@ -152,8 +153,18 @@ function ChangeList({ changes }: { readonly changes: readonly api.UiChange[] }):
   );
 }
 
+function Detail({ change }: { readonly change: api.UiChange }): JSX.Element | null {
+  const entry = entryOf(change);
+  if (entry === undefined && change.Detail === '') return null;
+  return (
+    <p class="small">
+      {entry === undefined ? change.Detail : <a href={linkTo('history', entry)}>Values and undo</a>}
+    </p>
+  );
+}
+
 /** The page of the thing that changed. */
-function pageOf({ Kind, Subject, Node, Service }: api.UiChange): string {
+function pageOf({ Kind, Subject, Node, Service, Detail }: api.UiChange): string {
   switch (Kind) {
     case 'leader':
       return linkTo('servers');
@@ -165,6 +176,12 @@ function pageOf({ Kind, Subject, Node, Service }: api.UiChange): string {
       return linkTo('rollouts', Subject);
     case 'key':
       return linkTo('keys', Subject);
+    case 'policy':
+      return linkTo('policies', Detail);
+    case 'role':
+      return linkTo('roles', Detail);
+    case 'token':
+      return linkTo('tokens', Detail);
     case 'entry':
       return Subject === 'service-intentions'
         ? linkTo('intentions', Service)
@@ -185,6 +202,12 @@ export function sentenceOf({ Kind, Subject, Node, Service, Before, After }: api.
       return After === 'lost' ? `The link to ${Subject} broke` : `${Subject} is reached`;
     case 'key':
       return `Global key ${Subject} was ${After}`;
+    case 'policy':
+      return `Policy ${Subject} was ${After}`;
+    case 'role':
+      return `Role ${Subject} was ${After}`;
+    case 'token':
+      return `Token ${Subject} was ${After}`;
     case 'entry':
       return Subject === 'service-intentions'
         ? `The intentions of ${Service} were ${After}`

@@ -39,7 +39,12 @@ function Key({ name, isNew }: Required<KeyProps>): JSX.Element {
     <>
       <FolderPath name={name} />
       <Head title={name} live={live}>
-        {isGlobal(name) && 'This key is global: a change reaches every datacenter.'}
+        {isGlobal(name) && (
+          <>
+            This key is global: a change reaches every datacenter.{' '}
+            <a href={linkTo('history', name)}>History and undo</a>
+          </>
+        )}
       </Head>
       {pair?.Session && (
         <p class="notice">
@@ -103,7 +108,7 @@ function Value({ name, isNew, present }: ValueProps): JSX.Element {
                 >
                   This deletes the key {name}
                   {isGlobal(name) && ' in every datacenter'}. Its page offers an undo until you
-                  leave or reload it.
+                  leave or reload it.{isGlobal(name) && ' After that, look in the history of the key.'}
                 </Confirmed>
               )}
               {undoable !== undefined && (

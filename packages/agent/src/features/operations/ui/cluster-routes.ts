@@ -50,7 +50,7 @@ export function clusterRoutes(context: AgentRouteContext): readonly TypedRoute[]
     {
       path: '/v1/internal/ui/changes',
       summary:
-        'The last changes of checks, members, leaders, links, global keys, config entries and rollouts, the newest first.',
+        'The last changes of checks, members, leaders, links, global keys, config entries, policies, roles, global tokens and rollouts, the newest first.',
       methods: answering(changesView),
     },
   ];

@@ -113,6 +113,10 @@ function demandsFor({ kind, subject, node, service }: Change): readonly AclDeman
       return [read('node', subject)];
     case 'key':
       return [read('key', toByteString(subject))];
+    case 'policy':
+    case 'role':
+    case 'token':
+      return [read('acl', '')];
     case 'entry':
       return kindNamed(subject)?.read(service) ?? [read('operator', '')];
     default:

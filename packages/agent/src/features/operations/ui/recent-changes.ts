@@ -1,6 +1,8 @@
 import { type ByteString, foldCase, fromByteString, tableKey } from '../../../store/byte-string.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { Table } from '../../../store/table.js';
 import type { TouchedKeys } from '../../../store/watch-set.js';
+import { GLOBAL_TOKENS, policyTable, roleTable, tokenTable } from '../../access/acl/table.js';
 import { checkTable, serviceTable } from '../../data/catalog/table.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
 import { kvTable } from '../../data/kv/table.js';
@@ -73,10 +75,13 @@ const describers: ReadonlyMap<string, Describe> = new Map<string, Describe>([
   [serviceTable.name, serviceChange],
   [kvTable.name, keyChange],
   [configTable.name, entryChange],
+  [policyTable.name, namedChange('policy', policyTable)],
+  [roleTable.name, namedChange('role', roleTable)],
+  [tokenTable.name, tokenChange],
   [rolloutTable.name, rolloutChange],
 ]);
 
-/** The changes of a log entry: checks, services that are gone or back, global keys, config entries and rollouts. */
+/** The changes of a log entry: checks, services that are gone or back, global data and rollouts. */
 export function changesOfEntry(
   before: State,
   after: State,
@@ -151,6 +156,29 @@ function entryChange(before: State, after: State, key: ByteString): Untimed | un
   if (entry === undefined || was === is) return undefined;
   const index = tablesIndex(after, checkTable);
   return { ...changeOf('entry', entry.kind, verbOf(was, is)), service: entry.name, index };
+}
+
+/** Describes the changes of policies or of roles. */
+function namedChange<Row extends { readonly id: string; readonly name: string }>(
+  kind: string,
+  table: Table<Row, 'name'>,
+): Describe {
+  return (before, after, key) => {
+    const [was, is] = [before, after].map((state) => treeOf(state, table).get(key));
+    const row = is ?? was;
+    if (row === undefined || was === is) return undefined;
+    return { ...changeOf(kind, row.name, verbOf(was, is)), detail: row.id };
+  };
+}
+
+/** Describes the change of a global token. Local ones come and go with every login. */
+function tokenChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  if (!key.startsWith(GLOBAL_TOKENS)) return undefined;
+  const [was, is] = [before, after].map((state) => treeOf(state, tokenTable).get(key));
+  const token = is ?? was;
+  if (token === undefined || was === is) return undefined;
+  const name = token.description.slice(0, OUTPUT_LENGTH_MAX) || token.accessorId;
+  return { ...changeOf('token', name, verbOf(was, is)), detail: token.accessorId };
 }
 
 /** Describes a rollout that has changed its state or opened another wave. */
