@@ -69,7 +69,9 @@ function Undo({
       <Confirmed key={current.Revision} label="Undo" onConfirm={() => action.run(restore)}>
         {planOf(current, wanted)}
       </Confirmed>
-      <span role="status">{action.isBusy && 'Waiting for the primary to confirm the change …'}</span>
+      <span role="status">
+        {action.isBusy && 'Waiting for the primary to confirm the change …'}
+      </span>
     </fieldset>
   );
   return (

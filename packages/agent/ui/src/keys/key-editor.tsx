@@ -108,7 +108,8 @@ function Value({ name, isNew, present }: ValueProps): JSX.Element {
                 >
                   This deletes the key {name}
                   {isGlobal(name) && ' in every datacenter'}. Its page offers an undo until you
-                  leave or reload it.{isGlobal(name) && ' After that, look in the history of the key.'}
+                  leave or reload it.
+                  {isGlobal(name) && ' After that, look in the history of the key.'}
                 </Confirmed>
               )}
               {undoable !== undefined && (
