@@ -12,6 +12,7 @@ import { createClosedFederation } from './web-interface/closed-federation.mjs';
 import * as closed from './web-interface/closed-steps.mjs';
 import { createCluster, ROOT } from './web-interface/cluster.mjs';
 import * as daily from './web-interface/daily-steps.mjs';
+import * as forms from './web-interface/form-steps.mjs';
 import * as instances from './web-interface/instance-steps.mjs';
 import * as keys from './web-interface/key-steps.mjs';
 import * as outage from './web-interface/outage-steps.mjs';
@@ -26,6 +27,9 @@ const CHROMIUM = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
 const closedSteps = [
   closed.makePolicy,
   closed.makeRole,
+  forms.savePolicyTogether,
+  forms.editDeletedRole,
+  forms.editTokenAgainstOther,
   closed.makeToken,
   closed.writeIntentions,
   closed.createKey,

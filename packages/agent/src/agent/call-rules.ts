@@ -1,5 +1,6 @@
 import type { ServerParts } from '../cluster/server-module.js';
 import { changeFollower } from '../features/access/acl/server/token-changes/change-follower.js';
+import { updateOrder } from '../features/access/acl/server/update-order.js';
 import { mirrorServer } from '../features/data/mirrors/server/mirror-server.js';
 import { dataLossServer } from '../features/global/federation/server/data-loss-server.js';
 import { namesServer } from '../features/governance/datacenter-names/server/names-server.js';
@@ -29,6 +30,7 @@ export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
     use(namesServer).callRule,
     // After the federation's rule, so that it sees only the writes that enter this server's log.
     use(boundsServer).callRule,
+    use(updateOrder).callRule,
     // Last, since it replaces the command that enters the log.
     use(intentionServer).callRule,
   ];

@@ -40,6 +40,11 @@ export type Subject =
  * primary's log, so a change of their results needs a new log format, as for any reducer.
  */
 export interface GlobalRule<Request, Response> {
+  /**
+   * Set if no log can name the request. The caller's datacenter then plans it on its own copy, and
+   * the primary writes the items if they still have the same versions.
+   */
+  readonly isPlannedOnCopy?: boolean;
   /** Whether the request is about global data. Default: always. */
   isGlobal?(request: Request, state: State): boolean;
   /** The items that the request names, even those that it would leave as they are. */

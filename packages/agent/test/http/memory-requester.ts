@@ -1,6 +1,7 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { ConnectionPool } from '@konsul/rpc';
 import { type Clock, seededRng } from '@konsul/runtime';
+import { updateOrder } from '../../src/features/access/acl/server/update-order.js';
 import { intentionServer } from '../../src/features/mesh/intentions/server/intention-server.js';
 import { stateEndpoints } from '../../src/features/registry.js';
 import { stateSchema } from '../../src/features/state-machine.js';
@@ -41,7 +42,10 @@ class LoneLeader implements ServerRole {
   constructor(served: ReadonlyMap<string, Handler>, holder: StateHolder) {
     this.#served = served;
     this.holder = holder;
-    this.callRules = [intentionServer({ holder, consensus: this }).callRule];
+    this.callRules = [
+      updateOrder({ holder }).callRule,
+      intentionServer({ holder, consensus: this }).callRule,
+    ];
   }
 
   get state(): ServerRole['state'] {

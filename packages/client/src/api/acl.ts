@@ -5,6 +5,7 @@ import type {
   RaftIndexes,
   ReadQuery,
   Timestamp,
+  Uint64,
 } from './shared.js';
 
 /** A policy as its writer gives it. */
@@ -224,7 +225,12 @@ export interface AclRoutes {
   'PUT /v1/acl/policy': { body: AclPolicyDefinition; response: AclPolicy };
   'GET /v1/acl/policy/name/*name': { query: ReadQuery; response: AclPolicy };
   'GET /v1/acl/policy/*id': { query: ReadQuery; response: AclPolicy };
-  'PUT /v1/acl/policy/*id': { body: AclPolicyDefinition; response: AclPolicy };
+  /** Answers 409 if the condition of `cas` does not hold. */
+  'PUT /v1/acl/policy/*id': {
+    query: { readonly cas?: Uint64 };
+    body: AclPolicyDefinition;
+    response: AclPolicy;
+  };
   'DELETE /v1/acl/policy/*id': { response: boolean };
   'GET /v1/acl/roles': {
     query: ReadQuery & { readonly policy?: string };
@@ -233,7 +239,12 @@ export interface AclRoutes {
   'PUT /v1/acl/role': { body: AclRoleDefinition; response: AclRole };
   'GET /v1/acl/role/name/*name': { query: ReadQuery; response: AclRole };
   'GET /v1/acl/role/*id': { query: ReadQuery; response: AclRole };
-  'PUT /v1/acl/role/*id': { body: AclRoleDefinition; response: AclRole };
+  /** Answers 409 if the condition of `cas` does not hold. */
+  'PUT /v1/acl/role/*id': {
+    query: { readonly cas?: Uint64 };
+    body: AclRoleDefinition;
+    response: AclRole;
+  };
   'DELETE /v1/acl/role/*id': { response: boolean };
   'GET /v1/acl/tokens': { query: AclTokenListQuery; response: readonly AclTokenListEntry[] };
   'PUT /v1/acl/token': { body: AclTokenDefinition; response: AclToken };
@@ -244,7 +255,12 @@ export interface AclRoutes {
     query: ConsistencyQuery;
     response: AclTokenExpanded;
   };
-  'PUT /v1/acl/token/*accessor': { body: AclTokenDefinition; response: AclToken };
+  /** Answers 409 if the condition of `cas` does not hold. */
+  'PUT /v1/acl/token/*accessor': {
+    query: { readonly cas?: Uint64 };
+    body: AclTokenDefinition;
+    response: AclToken;
+  };
   'DELETE /v1/acl/token/*accessor': { response: boolean };
   'PUT /v1/acl/token/:accessor/clone': {
     body?: { readonly Description?: string };

@@ -58,8 +58,10 @@ export function Policy({ name }: { readonly name: string }): JSX.Element {
       <Head title={policy?.Name ?? name} within={['policies', 'Policies']} live={live}>
         {policy?.Description || undefined}
       </Head>
-      {policy === undefined && live.asOfMs > 0 && <Empty>There is no such policy.</Empty>}
-      {policy && isEditing && <PolicyForm policy={policy} onClose={() => setEditing(false)} />}
+      {policy === undefined && !isEditing && live.asOfMs > 0 && (
+        <Empty>There is no such policy.</Empty>
+      )}
+      {isEditing && <PolicyForm policy={policy} onClose={() => setEditing(false)} />}
       {policy && !isEditing && (
         <>
           <Facts facts={{ ID: policy.ID, Datacenters: datacentersOf(policy) }} />

@@ -3,11 +3,11 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { linkTo } from '../data/place';
+import { leaveSaved } from '../data/unsaved';
 import { namesIn } from '../data/words';
 import { CodeEditor } from '../parts/code-editor';
 import { Field } from '../parts/controls';
-import { Form } from '../parts/form';
-import { Overtaken } from './overtaken';
+import { ItemForm } from './item-form';
 
 const EXAMPLE = `service "web" {
   policy = "write"
@@ -17,8 +17,8 @@ key_prefix "web/" {
 }`;
 
 interface PolicyFormProps {
-  /** The policy as it is now; undefined for a new one. */
-  readonly policy?: api.AclPolicy;
+  /** The policy as it is now; undefined if it is new, or has been deleted. */
+  readonly policy?: api.AclPolicy | undefined;
   readonly onClose: () => void;
 }
 
@@ -28,24 +28,29 @@ export function PolicyForm({ policy, onClose }: PolicyFormProps): JSX.Element {
   const [description, setDescription] = useState(policy?.Description ?? '');
   const [datacenters, setDatacenters] = useState(policy?.Datacenters?.join(', ') ?? '');
   const [rules, setRules] = useState(policy?.Rules ?? '');
-  const save = async (): Promise<void> => {
+  const save = async (base: api.AclPolicy | undefined): Promise<void> => {
     const body = {
       Name: name.trim(),
       Description: description.trim(),
       Datacenters: namesIn(datacenters),
       Rules: rules,
     };
-    const { ID } = await (policy === undefined
+    const { ID } = await (base === undefined
       ? client.call('PUT /v1/acl/policy', { body })
-      : client.call('PUT /v1/acl/policy/*id', { params: { id: policy.ID }, body }));
+      : client.call('PUT /v1/acl/policy/*id', {
+          params: { id: base.ID },
+          query: { cas: base.ModifyIndex },
+          body,
+        }));
     onClose();
-    location.hash = linkTo('policies', ID);
+    leaveSaved(linkTo('policies', ID));
   };
   return (
-    <Form
-      title={policy ? 'Edit the policy' : 'New policy'}
-      verb={policy ? 'Save' : 'Create'}
-      onSubmit={save}
+    <ItemForm
+      noun="policy"
+      item={policy}
+      draft={[name, description, datacenters, rules]}
+      onSave={save}
       onCancel={onClose}
     >
       <div class="fields">
@@ -69,7 +74,6 @@ export function PolicyForm({ policy, onClose }: PolicyFormProps): JSX.Element {
           onSave={({ form }) => form?.requestSubmit()}
         />
       </div>
-      <Overtaken hash={policy?.Hash} />
-    </Form>
+    </ItemForm>
   );
 }

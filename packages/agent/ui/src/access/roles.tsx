@@ -5,14 +5,14 @@ import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
+import { leaveSaved } from '../data/unsaved';
 import { Confirmed, Field, Problem } from '../parts/controls';
-import { Form } from '../parts/form';
 import { Empty, Facts, Head } from '../parts/page';
 import type { Column } from '../parts/rows';
 import { AclList } from './acl-list';
 import { GrantFields, GrantList } from './grant-fields';
 import { definitionOf, draftOf, grantsText } from './grants';
-import { Overtaken } from './overtaken';
+import { ItemForm } from './item-form';
 
 const columns: readonly Column<api.AclRole>[] = [
   { title: 'Role', cell: ({ ID, Name }) => <a href={linkTo('roles', ID)}>{Name}</a> },
@@ -51,8 +51,8 @@ export function Role({ name }: { readonly name: string }): JSX.Element {
       <Head title={role?.Name ?? name} within={['roles', 'Roles']} live={live}>
         {role?.Description || undefined}
       </Head>
-      {role === undefined && live.asOfMs > 0 && <Empty>There is no such role.</Empty>}
-      {role && isEditing && <RoleForm role={role} onClose={() => setEditing(false)} />}
+      {role === undefined && !isEditing && live.asOfMs > 0 && <Empty>There is no such role.</Empty>}
+      {isEditing && <RoleForm role={role} onClose={() => setEditing(false)} />}
       {role && !isEditing && (
         <>
           <Facts facts={{ ID: role.ID }} />
@@ -73,8 +73,8 @@ export function Role({ name }: { readonly name: string }): JSX.Element {
 }
 
 interface RoleFormProps {
-  /** The role as it is now; undefined for a new one. */
-  readonly role?: api.AclRole;
+  /** The role as it is now; undefined if it is new, or has been deleted. */
+  readonly role?: api.AclRole | undefined;
   readonly onClose: () => void;
 }
 
@@ -82,19 +82,24 @@ function RoleForm({ role, onClose }: RoleFormProps): JSX.Element {
   const [name, setName] = useState(role?.Name ?? '');
   const [description, setDescription] = useState(role?.Description ?? '');
   const [grants, setGrants] = useState(draftOf(role));
-  const save = async (): Promise<void> => {
+  const save = async (base: api.AclRole | undefined): Promise<void> => {
     const body = { Name: name.trim(), Description: description.trim(), ...definitionOf(grants) };
-    const { ID } = await (role === undefined
+    const { ID } = await (base === undefined
       ? client.call('PUT /v1/acl/role', { body })
-      : client.call('PUT /v1/acl/role/*id', { params: { id: role.ID }, body }));
+      : client.call('PUT /v1/acl/role/*id', {
+          params: { id: base.ID },
+          query: { cas: base.ModifyIndex },
+          body,
+        }));
     onClose();
-    location.hash = linkTo('roles', ID);
+    leaveSaved(linkTo('roles', ID));
   };
   return (
-    <Form
-      title={role ? 'Edit the role' : 'New role'}
-      verb={role ? 'Save' : 'Create'}
-      onSubmit={save}
+    <ItemForm
+      noun="role"
+      item={role}
+      draft={[name, description, grants]}
+      onSave={save}
       onCancel={onClose}
     >
       <div class="fields">
@@ -102,7 +107,6 @@ function RoleForm({ role, onClose }: RoleFormProps): JSX.Element {
         <Field label="Description" isOptional value={description} onChange={setDescription} />
       </div>
       <GrantFields draft={grants} onChange={setGrants} />
-      <Overtaken hash={role?.Hash} />
-    </Form>
+    </ItemForm>
   );
 }

@@ -2,13 +2,14 @@ import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../data/api';
+import { useUnsaved } from '../data/unsaved';
 import { durationIn } from '../data/words';
 import { Choice, Field } from '../parts/controls';
 import { Copyable } from '../parts/copyable';
 import { Form } from '../parts/form';
 import { GrantFields } from './grant-fields';
 import { definitionOf, draftOf, type GrantsDraft } from './grants';
-import { Overtaken } from './overtaken';
+import { ItemForm } from './item-form';
 
 function bodyOf(description: string, grants: GrantsDraft): api.AclTokenDefinition {
   const Roles = grants.roles.map((ID) => ({ ID }));
@@ -22,6 +23,8 @@ export function NewToken({ onClose }: { readonly onClose: () => void }): JSX.Ele
   const [lifetime, setLifetime] = useState('');
   const [isLocal, setLocal] = useState(false);
   const [secret, setSecret] = useState('');
+  const isBlank = JSON.stringify(grants) === JSON.stringify(draftOf()) && description === '';
+  useUnsaved(!isBlank && secret === '');
   const create = async (): Promise<void> => {
     const expiry = lifetime.trim() === '' ? {} : { ExpirationTTL: durationIn(lifetime) };
     const body = { ...bodyOf(description, grants), ...expiry, Local: isLocal };
@@ -61,27 +64,34 @@ export function NewToken({ onClose }: { readonly onClose: () => void }): JSX.Ele
 }
 
 interface EditTokenProps {
-  /** The token as it is now. */
-  readonly token: api.AclToken;
+  /** The token as it is now; undefined once it has been deleted. */
+  readonly token: api.AclToken | undefined;
   readonly onClose: () => void;
 }
 
 /** Changes the description and the rights of a token. Its other fields cannot change. */
 export function EditToken({ token, onClose }: EditTokenProps): JSX.Element {
-  const [description, setDescription] = useState(token.Description);
+  const [description, setDescription] = useState(token?.Description ?? '');
   const [grants, setGrants] = useState(draftOf(token));
-  const save = async (): Promise<void> => {
+  const save = async (base: api.AclToken | undefined): Promise<void> => {
+    if (base === undefined) return;
     await client.call('PUT /v1/acl/token/*accessor', {
-      params: { accessor: token.AccessorID },
-      body: { ...bodyOf(description, grants), Local: token.Local },
+      params: { accessor: base.AccessorID },
+      query: { cas: base.ModifyIndex },
+      body: { ...bodyOf(description, grants), Local: base.Local },
     });
     onClose();
   };
   return (
-    <Form title="Edit the token" verb="Save" onSubmit={save} onCancel={onClose}>
+    <ItemForm
+      noun="token"
+      item={token}
+      draft={[description, grants]}
+      onSave={save}
+      onCancel={onClose}
+    >
       <Field label="Description" isOptional value={description} onChange={setDescription} />
       <GrantFields draft={grants} onChange={setGrants} hasRoles />
-      <Overtaken hash={token.Hash} />
-    </Form>
+    </ItemForm>
   );
 }

@@ -23,19 +23,19 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
   const head = (
     <Head title={token?.Description || name} within={['tokens', 'Tokens']} live={live} />
   );
-  if (token === undefined) {
-    return (
-      <>
-        {head}
-        {live.asOfMs > 0 && <Empty>There is no such token.</Empty>}
-      </>
-    );
-  }
   if (isEditing) {
     return (
       <>
         {head}
         <EditToken token={token} onClose={() => setEditing(false)} />
+      </>
+    );
+  }
+  if (token === undefined) {
+    return (
+      <>
+        {head}
+        {live.asOfMs > 0 && <Empty>There is no such token.</Empty>}
       </>
     );
   }

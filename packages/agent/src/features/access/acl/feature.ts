@@ -3,6 +3,7 @@ import { defineFeature, type Feature } from '../../feature.js';
 import { accessorHook, localAccessorHook } from '../../global/federation/hooks.js';
 import { aclAuthorizer } from './authorizer.js';
 import { bootstrapAcl, ensureBuiltIns, noteBootstrap } from './bootstrap-commands.js';
+import { policyCas, roleCas, tokenCas } from './conditional-updates.js';
 import {
   aclBootstrap,
   policyGet,
@@ -90,6 +91,9 @@ export const acl: Feature = defineFeature({
     policyImport,
     roleImport,
     tokenImport,
+    policyCas,
+    roleCas,
+    tokenCas,
   ],
   globalKinds: [globalPolicies, globalRoles, globalTokens],
   ownWrites: [bootstrapWrite, builtInsWrite, reapingWrite],

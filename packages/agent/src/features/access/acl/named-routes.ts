@@ -8,12 +8,15 @@ import type { JsonReader } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import { RequestError } from '../../../request/request-error.js';
+import type { Indexed } from '../../../store/indexed.js';
 import type { RouteContext } from '../../route-context.js';
 import { policyBody, roleBody } from './acl-body.js';
+import { type CasEndpoint, policyCas, roleCas } from './conditional-updates.js';
 import { type AclQuery, policyGet, policyList, roleGet, roleList } from './endpoints.js';
 import type { AclLink, AclPolicy, AclRole, PolicyDefinition, RoleDefinition } from './model.js';
 import { notFound, nothingDeleted } from './not-found.js';
 import type { IdInput } from './policy-commands.js';
+import { sendUpdate } from './send-update.js';
 import { policyInListView, policyView, roleView } from './views.js';
 import {
   policyCreate,
@@ -36,6 +39,7 @@ interface Kind<Definition extends Named, Value extends Definition, View, Listed>
   readonly list: ReadEndpoint<AclQuery, readonly Value[], unknown>;
   readonly create: WriteEndpoint<Definition, Value>;
   readonly update: WriteEndpoint<Definition, Value>;
+  readonly cas: CasEndpoint<Definition, Value>;
   readonly remove: WriteEndpoint<IdInput, boolean>;
   /** The policies that an object links to, if lists can be filtered by policy. */
   linksOf?(value: Value): readonly AclLink[];
@@ -50,6 +54,7 @@ const policies: Kind<PolicyDefinition, AclPolicy, api.AclPolicy, api.AclPolicyLi
   list: policyList,
   create: policyCreate,
   update: policyUpdate,
+  cas: policyCas,
   remove: policyDelete,
   view: policyView,
   inList: policyInListView,
@@ -62,6 +67,7 @@ const roles: Kind<RoleDefinition, AclRole, api.AclRole, api.AclRole> = {
   list: roleList,
   create: roleCreate,
   update: roleUpdate,
+  cas: roleCas,
   remove: roleDelete,
   linksOf: (role) => role.policies,
   view: roleView,
@@ -93,7 +99,7 @@ export function namedRoutes(context: RouteContext): readonly TypedRoute[] {
 }
 
 /** The handlers of the four routes of a kind. */
-function methodsOf<Definition extends Named, Value extends Definition, View, Listed>(
+function methodsOf<Definition extends Named, Value extends Definition & Indexed, View, Listed>(
   context: RouteContext,
   kind: Kind<Definition, Value, View, Listed>,
 ) {
@@ -108,16 +114,11 @@ function methodsOf<Definition extends Named, Value extends Definition, View, Lis
       answer: ([found]) =>
         found === undefined ? notFound(word, query.id) : json(kind.view(found)),
     });
-  /** Writes an object and answers with it as a read would show it. */
-  const write = async (
-    { options }: ApiRequest,
-    endpoint: WriteEndpoint<Definition, Value>,
-    definition: Definition,
-  ): Promise<ApiResponse<View>> => {
-    const written = await requester.write(endpoint, definition, options);
-    const reading = requester.read(kind.get, { id: written.id, name: '' }, options);
-    return json(kind.view(await readBack(reading, written)));
-  };
+  const read = ({ options }: ApiRequest, id: string) =>
+    requester.read(kind.get, { id, name: '' }, options);
+  /** Answers with a written object as a read would show it. */
+  const show = async (request: ApiRequest, written: Value): Promise<ApiResponse<View>> =>
+    json(kind.view(await readBack(read(request, written.id), written)));
   return {
     list: {
       GET: (request: ApiRequest) => {
@@ -138,7 +139,8 @@ function methodsOf<Definition extends Named, Value extends Definition, View, Lis
         if (definition.id !== '') {
           throw new HttpError(400, `Cannot specify the ID when creating a new ${word}`);
         }
-        return await write(request, kind.create, { ...definition, id: randomUuid(context.rng) });
+        const created = { ...definition, id: randomUuid(context.rng) };
+        return await show(request, await requester.write(kind.create, created, request.options));
       },
     },
     byName: {
@@ -154,7 +156,9 @@ function methodsOf<Definition extends Named, Value extends Definition, View, Lis
         if (definition.id !== '' && definition.id.toLowerCase() !== id.toLowerCase()) {
           throw new HttpError(400, `${title} ID in URL and payload do not match`);
         }
-        return await write(request, kind.update, { ...definition, id });
+        const ways = { plain: kind.update, cas: kind.cas, read: () => read(request, id) };
+        const written = await sendUpdate(requester, request, { ...definition, id }, ways);
+        return await show(request, written);
       },
       DELETE: async (request: ApiRequest) => {
         const id = request.requiredTail(missing);

@@ -10,12 +10,14 @@ import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { RouteContext } from '../../route-context.js';
 import { type TokenBody, tokenBody } from './acl-body.js';
 import { anonymousToken, emptyToken, managementPolicy } from './built-in.js';
+import { tokenCas } from './conditional-updates.js';
 import { aclBootstrap, tokenGet, tokenList, tokenSelf } from './endpoints.js';
 import { expandedTokenView } from './expanded-view.js';
 import { tokenExpansion } from './expansion.js';
 import { type AclToken, isExpired, type TokenDefinition } from './model.js';
 import { bodyOf, isLinked, readBack } from './named-routes.js';
 import { notFound, nothingDeleted } from './not-found.js';
+import { sendUpdate } from './send-update.js';
 import { tokenView } from './views.js';
 import { tokenCreate, tokenDelete, tokenUpdate } from './write-endpoints.js';
 
@@ -206,7 +208,11 @@ async function updateToken(
   if (lifetimeMs !== 0) throw new HttpError(500, `Cannot change expiration time of ${accessorId}`);
   const token = { ...body, accessorId, createTimeMs: 0 };
   const update = { token, nowMs: context.clock.wallMs() };
-  const written = await context.requester.write(tokenUpdate, update, request.options);
+  const written = await sendUpdate(context.requester, request, update, {
+    plain: tokenUpdate,
+    cas: tokenCas,
+    read: () => context.requester.read(tokenGet, { accessorId }, request.options),
+  });
   return await showWritten(context, request, written);
 }
 

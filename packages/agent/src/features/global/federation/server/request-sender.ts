@@ -75,7 +75,8 @@ export class RequestSender implements GlobalRequests {
     }
     const durability = this.#options.checks.durabilityOf(caller, rule.mayRevoke?.(request));
     const sending = { ...caller, durability };
-    if (isMarked(holder.state)) {
+    const isForPrimary = rule.isPlannedOnCopy !== true;
+    if (isForPrimary && isMarked(holder.state)) {
       try {
         return await this.#send(endpoint, request, sending);
       } catch (error) {
@@ -85,7 +86,7 @@ export class RequestSender implements GlobalRequests {
         caller.checkAgain?.();
       }
     }
-    context.metrics.increment('global.requests.fallback');
+    if (isForPrimary) context.metrics.increment('global.requests.fallback');
     return await this.#fallback.run({
       rule,
       request,

@@ -6,10 +6,10 @@ import { TENANT_ENDPOINTS } from './grants.js';
 const CLOSED: Record<string, string> = {
   ACL: `AuthMethodDelete AuthMethodList AuthMethodRead AuthMethodSet Authorize BindingRuleCreate
     BindingRuleDelete BindingRuleImport BindingRuleList BindingRuleRead BindingRuleUpdate
-    BootstrapTokens Login Logout PolicyCreate PolicyDelete PolicyImport PolicyList
-    PolicyRead PolicyUpdate RemoteRights ReplicationStatus RoleCreate RoleDelete RoleImport RoleList
-    RoleRead RoleUpdate TokenChanges TokenCreate TokenDelete TokenExpansion TokenImport TokenList
-    TokenRead TokenRights TokenSelf TokenUpdate WaitingChanges`,
+    BootstrapTokens Login Logout PolicyCas PolicyCreate PolicyDelete PolicyImport PolicyList
+    PolicyRead PolicyUpdate RemoteRights ReplicationStatus RoleCas RoleCreate RoleDelete RoleImport
+    RoleList RoleRead RoleUpdate TokenCas TokenChanges TokenCreate TokenDelete TokenExpansion
+    TokenImport TokenList TokenRead TokenRights TokenSelf TokenUpdate WaitingChanges`,
   Agent: 'Certify',
   Agentless: 'Edit Get Heartbeat List Register',
   Area: 'Apply CheckTls Get Join List Members',

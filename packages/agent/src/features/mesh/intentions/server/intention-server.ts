@@ -5,14 +5,13 @@ import type {
   PendingWrite,
   WriteResult,
 } from '../../../../request/call-rule.js';
-import { RequestError } from '../../../../request/request-error.js';
+import { requireWanted, WriteOrder } from '../../../../request/write-order.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { configApply, configDelete } from '../../config-entries/endpoints.js';
 import { configTable, entryKey } from '../../config-entries/table.js';
 import { editedEntry, type IntentionEdit } from '../edit.js';
 import { intentionApply, intentionEdit } from '../endpoints.js';
 import { INTENTIONS_KIND } from '../model.js';
-import { WriteOrder } from './write-order.js';
 
 export interface IntentionServer extends ServerModule {
   readonly callRule: CallRule;
@@ -81,10 +80,4 @@ async function edit(
     const result = await next({ ...write, command });
     if (result.answer !== 'unchanged') return result;
   }
-}
-
-/** Checks a write after a wait. @throws RequestError if its caller is gone or has lost a right. */
-function requireWanted({ call, checkAgain }: PendingWrite): void {
-  if (call.signal?.aborted === true) throw new RequestError('CANCELLED', 'the caller gave up');
-  checkAgain();
 }

@@ -1,3 +1,6 @@
+import type { PendingWrite } from './call-rule.js';
+import { RequestError } from './request-error.js';
+
 interface Line {
   /** The end of the last exclusive write; undefined once it has ended. */
   exclusive: Promise<void> | undefined;
@@ -32,4 +35,10 @@ export class WriteOrder {
     this.#lines.set(name, line);
     return running;
   }
+}
+
+/** Checks a write after a wait. @throws RequestError if its caller is gone or has lost a right. */
+export function requireWanted({ call, checkAgain }: PendingWrite): void {
+  if (call.signal?.aborted === true) throw new RequestError('CANCELLED', 'the caller gave up');
+  checkAgain();
 }

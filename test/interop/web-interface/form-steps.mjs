@@ -1,0 +1,103 @@
+// Steps in which two people work on one policy, role or token. Each leaves no item behind.
+import assert from 'node:assert/strict';
+import { eventually } from '../../support/processes/agent-process.mjs';
+import { ROOT } from './cluster.mjs';
+import { checkPage } from './page-steps.mjs';
+import { Visitor } from './visitor.mjs';
+
+const create = async (agent, kind, body) => JSON.parse(await agent.put(`/v1/acl/${kind}`, body));
+
+async function remove({ address }, path) {
+  const init = { method: 'DELETE', headers: { 'X-Consul-Token': ROOT } };
+  assert.equal((await fetch(`http://${address}/v1/acl/${path}`, init)).status, 200);
+}
+
+/** Two people in two datacenters save one policy at the same moment, and no rule is lost. */
+export async function savePolicyTogether(visitor, { servers: [agent, far] }) {
+  const long = Array.from({ length: 60 }, (_, at) => `key "k${at}" { policy = "read" }`).join('\n');
+  const { ID } = await create(agent, 'policy', { Name: 'shared', Rules: long });
+  await eventually('the policy has arrived', () => far.get(`/v1/acl/policy/${ID}`));
+  const other = await Visitor.open(visitor.page.context().browser(), far);
+  await other.logIn(ROOT);
+  const people = [visitor, other];
+  const rules = ['operator = "read"', 'keyring = "read"'];
+  // Both requests leave only once both people have pressed the keys, so no page can warn in time.
+  let release;
+  const together = new Promise((resolve) => {
+    release = resolve;
+  });
+  let heldCount = 0;
+  for (const [at, one] of people.entries()) {
+    await one.turnTo(`policies/${ID}`);
+    await one.press('Edit');
+    await one.fill('Rules', `${long}\n${rules[at]}`);
+    await one.page.route(/cas=/, async (route) => {
+      heldCount += 1;
+      if (heldCount === people.length) release();
+      await together;
+      await route.continue();
+    });
+  }
+  const save = ({ page }) => page.getByLabel('Rules', { exact: true }).press('Control+Enter');
+  const answers = people.map(({ page }) => page.waitForResponse(/cas=/));
+  await Promise.all(people.map(save));
+  const statuses = (await Promise.all(answers)).map((answer) => answer.status());
+  assert.deepEqual([...statuses].sort(), [200, 409]);
+
+  const second = people[statuses.indexOf(409)];
+  const [saved, drafted] = [200, 409].map((status) => rules[statuses.indexOf(status)]);
+  await second.sees('This policy has changed since you began.');
+  await second.page.locator('.difference .added', { hasText: saved }).waitFor();
+  const field = second.page.getByLabel('Rules', { exact: true });
+  assert.equal(await field.inputValue(), `${long}\n${drafted}`);
+  await save(second);
+  await second.sees('Nothing was saved');
+  await checkPage(second, 'policy-overtaken');
+  await second.press('Keep my draft');
+  await second.fill('Rules', rules.join('\n'));
+  await second.press('Save');
+  await second.page.getByRole('form').waitFor({ state: 'detached' });
+  assert.equal((await agent.get(`/v1/acl/policy/${ID}`)).Rules, rules.join('\n'));
+  assert.deepEqual([heldCount, other.complaints], [3, []]);
+  await visitor.page.unroute(/cas=/);
+  await other.page.context().close();
+  await remove(agent, `policy/${ID}`);
+}
+
+/** The draft outlasts a click on a link and the deletion of its role, and becomes a new role. */
+export async function editDeletedRole(visitor, { servers: [agent] }) {
+  const { page } = visitor;
+  const { ID } = await create(agent, 'role', { Name: 'doomed' });
+  await visitor.turnTo(`roles/${ID}`);
+  await visitor.press('Edit');
+  await visitor.fill('Description', 'my draft');
+  const asked = page.waitForEvent('dialog').then((dialog) => dialog.dismiss());
+  await visitor.follow('Policies');
+  await asked;
+  await remove(agent, `role/${ID}`);
+  await visitor.sees('This role has been deleted since you began.');
+  await visitor.press('Keep my draft');
+  await visitor.press('Create');
+  await page.locator('.lead').getByText('my draft').waitFor();
+  await remove(agent, `role/${(await agent.get('/v1/acl/role/name/doomed')).ID}`);
+}
+
+/** A form that was opened before a token lost a policy does not give it back. */
+export async function editTokenAgainstOther(visitor, { servers: [agent] }) {
+  const { page } = visitor;
+  const { AccessorID } = await create(agent, 'token', { Policies: [{ Name: 'shop-team' }] });
+  const path = `/v1/acl/token/${AccessorID}`;
+  await visitor.turnTo(`tokens/${AccessorID}`);
+  await visitor.press('Edit');
+  await visitor.fill('Description', 'my draft');
+  await agent.put(path, {});
+  await visitor.press('Save');
+  await visitor.sees('Nothing was saved');
+  await page.locator('.difference .removed', { hasText: 'shop-team' }).waitFor();
+  assert.equal((await agent.get(path)).Policies, undefined);
+  await remove(agent, `token/${AccessorID}`);
+  await visitor.sees('This token has been deleted since you began.');
+  assert.equal(await page.getByLabel('Description').inputValue(), 'my draft');
+  await visitor.press('Cancel');
+  await visitor.sees('There is no such token.');
+}
