@@ -69,7 +69,8 @@ export async function endSession(visitor, { servers: [agent] }) {
 
 /**
  * The visitor checks a connection that is denied, and allows it on the intentions page. The first
- * attempt is refused, because somebody else has written the intention since the check.
+ * attempt is refused, because somebody else has written the intention since the check. The answer
+ * then follows the deletion of the intention.
  */
 export async function allowConnection(visitor, { servers: [agent] }) {
   await visitor.turnTo('intentions');
@@ -77,9 +78,24 @@ export async function allowConnection(visitor, { servers: [agent] }) {
   await visitor.fill('Destination', 'db');
   await visitor.press('Check');
   await visitor.sees('web may not connect to db.');
+  // The page repeats its check after a change. Hold that back, as a slow network would.
+  const held = [];
+  const isExact = ({ pathname }) => pathname.endsWith('/intentions/exact');
+  let isHolding = true;
+  await visitor.page.route(isExact, (route) =>
+    isHolding && route.request().method() === 'GET' ? held.push(route) : route.continue(),
+  );
   await agent.put('/v1/connect/intentions/exact?source=web&destination=db', { Action: 'deny' });
+  await eventually('the page checks again', () => assert.notEqual(held.length, 0));
   await visitor.confirm('Allow');
+  isHolding = false;
+  for (const route of held) await route.continue();
   await visitor.sees('Nothing was changed: somebody else has just changed the intentions of db.');
+  await visitor.confirm('Allow');
+  await visitor.sees('web may connect to db.');
+  await visitor.page.unroute(isExact);
+  await visitor.confirm('Delete');
+  await visitor.sees('web may not connect to db.');
   await visitor.confirm('Allow');
   await visitor.sees('web may connect to db.');
   const [{ SourceName, Action }] = await agent.get('/v1/connect/intentions');

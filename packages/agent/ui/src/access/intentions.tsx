@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
@@ -48,7 +48,7 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
       {isCreating && <NewIntention intentions={all} onClose={() => setCreating(false)} />}
       {live.value !== undefined && !isCreating && (
         <>
-          <Decision />
+          <Decision version={live.asOfMs} />
           <div class="tools">
             {all.length > 0 && (
               <Search label="Search intentions" value={sought} onChange={setSought} />
@@ -90,21 +90,33 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
 
 /**
  * A form that checks whether one service may connect to another, and offers to reverse that
- * decision.
+ * decision. The check is repeated when `version` changes.
  */
-function Decision(): JSX.Element {
+function Decision({ version }: { readonly version: number }): JSX.Element {
   const [source, setSource] = useState('');
   const [destination, setDestination] = useState('');
   const [answer, setAnswer] = useState<Checked>();
   const action = useAction();
   const ends = { SourceName: source.trim(), DestinationName: destination.trim() };
   const query = queryOf(ends);
+  const latest = useRef({ key: '' });
   const check = async (): Promise<void> => {
-    // Read the intention first. If it changes between the two requests, a later write is refused.
-    const present = await client.find('GET /v1/connect/intentions/exact', { query });
-    const { Allowed } = await client.call('GET /v1/connect/intentions/check', { query });
-    setAnswer({ key: keyOf(ends), Allowed, present });
+    const own = { key: keyOf(ends) };
+    latest.current = own;
+    let found: Checked | undefined;
+    try {
+      // Read the intention first. If it changes between the two requests, a later write is refused.
+      const present = await client.find('GET /v1/connect/intentions/exact', { query });
+      const { Allowed } = await client.call('GET /v1/connect/intentions/check', { query });
+      found = { key: own.key, Allowed, present };
+    } finally {
+      if (latest.current === own) setAnswer(found);
+    }
   };
+  useEffect(() => {
+    // A check that fails shows no answer, and the button then gives the reason.
+    if (latest.current.key === keyOf(ends)) check().catch(() => undefined);
+  }, [version, keyOf(ends)]);
   const present = answer?.present;
   const loss =
     present !== undefined && !present.Action && ' This deletes the rules for single HTTP requests.';
@@ -130,7 +142,8 @@ function Decision(): JSX.Element {
         <button type="submit">Check</button>
       </form>
       {answer?.key === keyOf(ends) && (
-        <div class="actions">
+        // The key closes a question that was asked about an earlier intention.
+        <div key={`${answer.Allowed} ${present?.ModifyIndex}`} class="actions">
           <span role="status">
             {ends.SourceName} {answer.Allowed ? 'may' : 'may not'} connect to {ends.DestinationName}
             .

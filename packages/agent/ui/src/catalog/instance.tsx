@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
+import { useHistory } from '../cluster/changes';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useOnce, useRound } from '../data/once';
@@ -7,6 +8,7 @@ import { instanceAt, linkTo } from '../data/place';
 import { addressText } from '../data/search';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
+import { CheckOutput } from './check-output';
 import { checksOf, instanceVerdict } from './instance-health';
 import { Metadata, pairsOf, TagLinks } from './labels';
 import { Sidecar, serves } from './sidecar';
@@ -24,6 +26,7 @@ export function Instance(): JSX.Element {
     (signal) => client.call('GET /v1/catalog/node-services/*name', { ...options, signal }),
     `${live.asOfMs} ${round}`,
   );
+  const history = useHistory('node', name, live.asOfMs);
   const services = value?.Services ?? [];
   // The catalogue ignores letter case.
   const instance = services.find(({ ID }) => ID.toLowerCase() === id.toLowerCase());
@@ -67,7 +70,7 @@ export function Instance(): JSX.Element {
           <h2>{isOld ? 'Last known checks' : 'Checks'}</h2>
           <ul class="causes checks">
             {checks.map((check) => (
-              <Check key={check.CheckID} check={check} />
+              <Check key={check.CheckID} check={check} history={history} />
             ))}
           </ul>
         </section>
@@ -86,8 +89,14 @@ export function Instance(): JSX.Element {
   );
 }
 
-function Check({ check }: { readonly check: api.HealthCheck }): JSX.Element {
-  const { Name, Status, Output, Notes, Type, Interval, ServiceID } = check;
+function Check({
+  check,
+  history,
+}: {
+  readonly check: api.HealthCheck;
+  readonly history: readonly api.UiChange[];
+}): JSX.Element {
+  const { Name, Status, Notes, Type, Interval, ServiceID } = check;
   const pace = Interval && Interval !== '0s' && `every ${Interval}`;
   const facts = [Status, ServiceID === '' && 'of the node', Type, pace];
   return (
@@ -97,7 +106,7 @@ function Check({ check }: { readonly check: api.HealthCheck }): JSX.Element {
         <span class="small">{facts.filter(Boolean).join(' · ')}</span>
       </h3>
       {Notes !== '' && <p class="small">{Notes}</p>}
-      {Output !== '' && <pre>{Output}</pre>}
+      <CheckOutput report={check} history={history} />
     </li>
   );
 }

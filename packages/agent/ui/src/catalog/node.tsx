@@ -11,6 +11,7 @@ import { countOf } from '../data/words';
 import { Confirmed, Problem } from '../parts/controls';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
+import { CheckOutput } from './check-output';
 import { Instances } from './instances';
 import { Metadata, pairsOf } from './labels';
 import { MaintenanceSwitch } from './maintenance';
@@ -62,7 +63,10 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
                     {Name}
                   </Mark>
                 </h3>
-                {Output !== '' && <pre>{Output}</pre>}
+                <CheckOutput
+                  report={{ Node: node?.Node ?? name, Name, Status, Output }}
+                  history={history}
+                />
               </li>
             ))}
           </ul>

@@ -11,6 +11,7 @@ import { useSought, withTerm } from '../data/search';
 import { countOf } from '../data/words';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Head } from '../parts/page';
+import { CheckOutput } from './check-output';
 import { Elsewhere } from './elsewhere';
 import { Instances } from './instances';
 import { ServiceFacts } from './service-facts';
@@ -62,7 +63,11 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
       {reasons.length > 0 && (
         <ol class="causes">
           {reasons.map((reason) => (
-            <OneReason key={reason.first.ID + reason.first.Node} reason={reason} />
+            <OneReason
+              key={reason.first.ID + reason.first.Node}
+              reason={reason}
+              history={history}
+            />
           ))}
         </ol>
       )}
@@ -94,7 +99,13 @@ function hintOf(name: string, reasons: readonly Readonly<Reason>[]): string {
     : `The checks of ${name} itself fail. If their output gives no reason, read its log on these nodes.`;
 }
 
-function OneReason({ reason }: { readonly reason: Readonly<Reason> }): JSX.Element {
+function OneReason({
+  reason,
+  history,
+}: {
+  readonly reason: Readonly<Reason>;
+  readonly history: readonly api.UiChange[];
+}): JSX.Element {
   const { first, count, nodes, ids, tags } = reason;
   return (
     <li>
@@ -135,7 +146,7 @@ function OneReason({ reason }: { readonly reason: Readonly<Reason> }): JSX.Eleme
           </>
         )}
       </p>
-      {first.Output !== '' && <pre>{first.Output}</pre>}
+      <CheckOutput report={{ ...first, Name: first.CheckName }} history={history} />
     </li>
   );
 }
@@ -157,6 +168,18 @@ const NODE_COUNT_MAX = 5;
 const TAG_COUNT_MAX = 3;
 
 /**
+ * An output without the words that differ between instances with one fault: their names, and all with
+ * a digit, such as addresses and times. The status of an HTTP check stays.
+ */
+function gistOf({ Output, Node, ID }: api.UiInstance): string {
+  const [, status = ''] = /^HTTP \S+ \S+ (\d{3})\b/.exec(Output) ?? [];
+  const words = Output.replace(/[^\s"',;()]+/g, (word) =>
+    /\d/.test(word) || [Node, ID].includes(word.replace(/[.:]$/, '')) ? '' : word,
+  );
+  return `${status} ${words}`;
+}
+
+/**
  * The kinds of failure among the instances, at most `REASON_COUNT_MAX`: the critical ones first, and
  * of equal ones the most frequent.
  */
@@ -168,7 +191,7 @@ export function reasonsOf(instances: readonly api.UiInstance[]): readonly Readon
   for (const instance of instances) {
     if (instance.Status === 'passing') continue;
     const where = instance.IsOfNode ? instance.Node : '';
-    const key = JSON.stringify([instance.Status, instance.CheckName, where]);
+    const key = JSON.stringify([instance.Status, instance.CheckName, where, gistOf(instance)]);
     const tags = (instance.Tags ?? []).filter((tag) => !usual.includes(tag));
     const reason: Reason = reasons.get(key) ?? {
       first: instance,

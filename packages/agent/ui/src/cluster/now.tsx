@@ -146,7 +146,7 @@ function DownServices({ names }: { readonly names: readonly string[] }): JSX.Ele
 }
 
 function OneTrouble({ trouble }: { readonly trouble: Trouble }): JSX.Element {
-  const { tone, title, href, since, suspect, text, output = '' } = trouble;
+  const { tone, title, href, since, suspect, text, output = '', outputNode } = trouble;
   return (
     <li>
       <h3>
@@ -157,6 +157,11 @@ function OneTrouble({ trouble }: { readonly trouble: Trouble }): JSX.Element {
       </h3>
       <p>{text}</p>
       {output !== '' && <pre>{output}</pre>}
+      {output !== '' && outputNode && (
+        <p class="small">
+          This is the output of one instance on {outputNode}. The others may differ.
+        </p>
+      )}
       {since && suspect && <Suspect change={suspect} failedAt={since} />}
     </li>
   );

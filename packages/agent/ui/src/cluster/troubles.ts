@@ -13,6 +13,8 @@ export interface Trouble {
   readonly href: string;
   readonly text: string;
   readonly output?: string;
+  /** Where the output comes from, if the trouble has several sources. */
+  readonly outputNode?: string | undefined;
   readonly since?: string | null;
   /** A change that may have caused it. */
   readonly suspect?: api.UiChange | null;
@@ -120,6 +122,7 @@ function ofCause(cause: api.UiCause, downServices: readonly string[]): Trouble {
     href: Service === '' ? linkTo('nodes', Nodes[0]) : linkTo('services', Service),
     text: extentOf(cause),
     output: CheckID === GOSSIP_CHECK ? '' : Output,
+    outputNode: cause.InstanceCount > 1 && Service !== '' ? Nodes[0] : undefined,
     since: Since,
     suspect: isMaintenance ? null : cause.JustBefore,
   };
