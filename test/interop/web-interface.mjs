@@ -30,6 +30,7 @@ const closedSteps = [
   forms.savePolicyTogether,
   forms.editDeletedRole,
   forms.editTokenAgainstOther,
+  forms.loseLogin,
   closed.makeToken,
   closed.writeIntentions,
   closed.createKey,

@@ -101,3 +101,17 @@ export async function editTokenAgainstOther(visitor, { servers: [agent] }) {
   await visitor.press('Cancel');
   await visitor.sees('There is no such token.');
 }
+
+/** The menu names the visitor's token. Once that is revoked, the page says that the login has ended. */
+export async function loseLogin(visitor, { servers: [agent] }) {
+  const body = { Description: 'On call', Policies: [{ Name: 'shop-team' }] };
+  const { AccessorID, SecretID } = await create(agent, 'token', body);
+  await visitor.logIn(SecretID);
+  await visitor.sees('Logged in as On call');
+  await checkPage(visitor, 'logged-in');
+  await remove(agent, `token/${AccessorID}`);
+  await visitor.turnTo('services');
+  await visitor.sees('Your login has ended');
+  await visitor.sees('Login ended');
+  await visitor.logIn(ROOT);
+}

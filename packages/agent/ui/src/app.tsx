@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { AccountName } from './access/account-name';
 import { LogIn } from './access/log-in';
 import { client, storedToken, storeToken } from './data/api';
 import { useOnce } from './data/once';
@@ -47,6 +48,7 @@ export function App(): JSX.Element {
         </button>
         <Menu current={viewAt(place)?.name} onChoose={() => setMenuOpen(false)} />
         <div class="account">
+          {token !== '' && <AccountName key={token} view={place.view} />}
           <a href={linkTo('keyboard')}>Keyboard</a>
           {token === '' ? (
             <a href={linkTo('log-in')}>Log in</a>

@@ -39,3 +39,15 @@ test('a reason does not tell how many agents have forwarded the request', async 
   const error = await client.call('GET /v1/mirror').catch((thrown) => thrown);
   expect(reasonOf(error as Error)).toBe('Permission denied');
 });
+
+test.each([
+  ['secret', '', 'Your login has ended: its token was revoked or has expired.'],
+  ['secret', '?dc=dc2', 'Your login has ended, or its token is not valid in dc2.'],
+  [null, '', 'ACL not found'],
+])('an unknown token (%s) at "%s" is explained', async (token, search, reason) => {
+  vi.stubGlobal('sessionStorage', { getItem: () => token });
+  vi.stubGlobal('location', { search });
+  const headers = { 'X-Konsul-Error': 'UNKNOWN_TOKEN' };
+  vi.stubGlobal('fetch', async () => new Response('ACL not found', { status: 403, headers }));
+  expect(await client.call('GET /v1/acl/tokens', {}).catch(reasonOf)).toBe(reason);
+});

@@ -77,6 +77,11 @@ export function isDenied(error: unknown): boolean {
   return isApiError(error) && error.status === 403;
 }
 
+/** Whether a request was refused because the token of this tab does not exist, or has expired. */
+export function isTokenUnknown(error: unknown): boolean {
+  return isDenied(error) && isApiError(error, 'UNKNOWN_TOKEN') && storedToken() !== '';
+}
+
 /** Whether a request about tokens was refused because access control is off. */
 export function isAclOff(error: unknown): boolean {
   return isApiError(error) && error.status === 401;
@@ -85,6 +90,12 @@ export function isAclOff(error: unknown): boolean {
 /** The reason of a failed request, in words. */
 export function reasonOf(error: Error): string {
   if (!isApiError(error)) return error.message;
+  if (isTokenUnknown(error)) {
+    const datacenter = chosenDatacenter();
+    return datacenter === ''
+      ? 'Your login has ended: its token was revoked or has expired.'
+      : `Your login has ended, or its token is not valid in ${datacenter}.`;
+  }
   if (error.code !== 'UNREACHABLE') {
     return error.detail.replace(/^(rpc error making call: )+/, '').slice(0, REASON_LENGTH_MAX);
   }

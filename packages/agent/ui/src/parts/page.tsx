@@ -1,5 +1,5 @@
 import { type ComponentChildren, type JSX, toChildArray } from 'preact';
-import { isDenied, reasonOf } from '../data/api';
+import { isDenied, isTokenUnknown, reasonOf } from '../data/api';
 import type { Live } from '../data/follow';
 import { linkTo } from '../data/place';
 import { momentOf } from '../data/words';
@@ -56,6 +56,14 @@ export function Empty({
 export function Freshness({ live }: { readonly live: Live<unknown> }): JSX.Element | null {
   const { value, error, asOfMs, caveat } = live;
   if (error !== undefined) {
+    const age = value !== undefined && ` This page shows the state at ${momentOf(asOfMs)}.`;
+    if (isTokenUnknown(error)) {
+      return (
+        <p class="notice" role="alert">
+          {reasonOf(error)} <a href={linkTo('log-in')}>Log in</a> again.{age}
+        </p>
+      );
+    }
     if (isDenied(error)) return <Denied reason={reasonOf(error)} />;
     return (
       <p class="notice" role="alert">
@@ -63,7 +71,7 @@ export function Freshness({ live }: { readonly live: Live<unknown> }): JSX.Eleme
           No answer.
         </Mark>{' '}
         {reasonOf(error)}
-        {value !== undefined && ` This page shows the state at ${momentOf(asOfMs)}.`}
+        {age}
       </p>
     );
   }
