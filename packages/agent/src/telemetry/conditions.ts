@@ -5,6 +5,7 @@ import {
   type Logger,
   type OccasionalLog,
 } from '@konsul/runtime/internal';
+import { cureOf } from './condition-cure.js';
 import {
   type Condition,
   type ConditionKind,
@@ -148,10 +149,11 @@ export class AgentConditions implements Conditions {
 
   #activate(name: ConditionName, entry: Entry): void {
     entry.isActive = true;
-    const { text, cure } = conditionKinds[name];
+    const { text } = conditionKinds[name];
     const { subject, evidence } = entry.condition;
     // The subject can be a user's text, which only a field escapes.
     const message = `${subject === '' ? 'this agent' : 'a part of this agent'} ${text}`;
+    const cure = cureOf(conditionKinds[name], evidence);
     const fields = { condition: name, ...(subject && { subject }), evidence, cure };
     this.#log.warn(`${name} ${subject}`, message, fields);
     this.#changed();

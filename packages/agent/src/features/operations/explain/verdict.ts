@@ -38,12 +38,16 @@ interface DescribedOutcome extends Outcome {
   readonly causes: readonly (Cause | { readonly cause: string; readonly text: string })[];
 }
 
+/** A headline names this fact, although its root cause comes first in the list. */
+const NO_GLOBAL_WRITES = 'global data cannot be written';
+
 /** Says whether something works, in words that follow its name. {@link withBasis} completes them. */
 export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
   if (isWorking) {
     if (causes.some(({ cause }) => cause === 'service-elsewhere'))
       return 'has no instance in this datacenter, but another one reports healthy instances';
     if (causes.some(isOutOfDate)) return 'works, as far as the catalog knows';
+    if (causes.some(stopsGlobalWrites)) return `works, but ${NO_GLOBAL_WRITES}`;
     if (!causes.every(isHiding)) return 'works, but a fault was found';
     const isDoubtful = notes.some(
       ({ cause }) =>
@@ -82,6 +86,14 @@ export function finalVerdict(name: string, verdict: Verdict, outcome: DescribedO
     const title = `The health of this ${verdict.kind} is out of date`;
     return { ...verdict, status: 'warning', title, detail: `Last known: ${verdict.title}.` };
   }
+  if (['passing', 'warning'].includes(verdict.status) && outcome.causes.some(stopsGlobalWrites)) {
+    const joint = verdict.title.includes(', but ') ? 'and' : 'but';
+    return {
+      ...verdict,
+      status: 'warning',
+      title: `${verdict.title}, ${joint} ${NO_GLOBAL_WRITES}`,
+    };
+  }
   if (status !== 'warning' || verdict.status !== 'passing') return verdict;
   return { ...verdict, status, title: `${verdict.title}, but ${firstFault(outcome)}` };
 }
@@ -99,6 +111,10 @@ function statusOf({ isWorking, causes }: Outcome): string {
 /** Whether a cause only says that the token may not see everything. */
 function isHiding({ cause }: Outcome['causes'][number]): boolean {
   return cause === 'denied' || cause.endsWith('-hidden');
+}
+
+function stopsGlobalWrites({ cause }: Outcome['causes'][number]): boolean {
+  return ['primary-unreachable', 'primary-waiting', 'no-elected-primary'].includes(cause);
 }
 
 function isOutOfDate({ cause }: Outcome['causes'][number]): boolean {

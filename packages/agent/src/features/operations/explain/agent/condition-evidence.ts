@@ -1,4 +1,5 @@
 import { RequestError } from '../../../../request/request-error.js';
+import { cureOf } from '../../../../telemetry/condition-cure.js';
 import { conditionKindOf, conditionKinds } from '../../../../telemetry/condition-kinds.js';
 import {
   type ConditionList,
@@ -90,7 +91,8 @@ function evidenceOf({ conditions, unchecked }: ConditionList): Evidence {
 }
 
 function causeOf({ name, node, subject: part, evidence, sinceWallMs }: NodeCondition): SentCause {
-  const { text, cure } = conditionKindOf(name) ?? NEWER_KIND;
+  const kind = conditionKindOf(name) ?? NEWER_KIND;
+  const [text, cure] = [kind.text, cureOf(kind, evidence)];
   const subject = part === '' ? node : `${part} on ${node}`;
   // Unlike `toISOString`, this does not throw for a time out of range.
   const since = sinceWallMs > 0 ? [`since ${new Date(sinceWallMs).toJSON()}`] : [];

@@ -9,6 +9,7 @@ import { createRepeater } from '../../../../cluster/repeater.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
 import { plainPart } from '../../../../config/plain-fields.js';
 import { serviceFields } from '../../../../config/service-fields.js';
+import { SET_ASIDE } from '../../../../telemetry/condition-cure.js';
 import type { Conditions } from '../../../../telemetry/conditions.js';
 import type {
   LocalServices,
@@ -67,7 +68,7 @@ export function federationHealth(report: FederationReport): TtlReport {
     isPrimary && report.election?.failureTolerance === 0
       ? 'no voting datacenter is spare'
       : undefined,
-    setAsideCount === 0 ? undefined : `items set aside: ${setAsideCount}`,
+    setAsideCount === 0 ? undefined : `${SET_ASIDE} ${setAsideCount}`,
   ].filter((warning) => warning !== undefined);
   // Leave out the state while the primary does not answer: a state of `level` (in sync) may be out
   // of date.
