@@ -6,7 +6,11 @@ import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { exportJWK, type JWTPayload, SignJWT, UnsecuredJWT } from 'jose';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test/support/certificate-authority.js';
+import { authMethodBody } from '../../src/features/access/auth-methods/auth-method-body.js';
+import { setAuthMethod } from '../../src/features/access/auth-methods/method-commands.js';
 import { LoginHandler } from '../../src/features/access/auth-methods/server/login-handler.js';
+import { audienceNotes } from '../../src/features/operations/explain/server/audience-inquiry.js';
+import { entryOf } from '../../src/store/command-set.js';
 import { AclHarness } from './acl-harness.js';
 import { parse } from './http-harness.js';
 
@@ -412,16 +416,26 @@ describe('the keys of an issuer', () => {
     const issuer = `${url}/realm`;
     const found = { OIDCDiscoveryURL: issuer, ClaimMappings: { sub: 'name' } };
     const method = { Name: 'ci', Type: 'jwt' };
-    await acl.made('/v1/acl/auth-method', { ...method, Config: found });
+    const create = (Config: object): Promise<unknown> =>
+      acl.said('PUT', '/v1/acl/auth-method', { ...method, Config });
+    const needsAudience = [500, expect.stringContaining("needs 'BoundAudiences'")];
+    expect(await create(found)).toEqual(needsAudience);
+    // An earlier release has stored the method.
+    const stored = authMethodBody.read({ ...method, Config: found }, 'method');
+    await acl.log.consensus.propose(entryOf(setAuthMethod, stored));
+    const notes = (mayRead = true): readonly string[] =>
+      audienceNotes(acl.holder.state, () => mayRead).map(({ subject }) => subject);
+    expect([notes(), notes(false)]).toEqual([['auth method ci'], []]);
     await bind(toService);
     const bearer = await signed({ sub: 'web', iss: issuer });
     expect((await login(bearer))[0]).toBe(500);
     expect(reasons).toEqual([expect.stringMatching(/certificate/)]);
     const trusted = { ...found, OIDCDiscoveryCACert: authority.pem };
     await acl.made('/v1/acl/auth-method', { ...method, Config: trusted });
-    expect((await login(bearer))[0]).toBe(200);
-    expect(reasons.slice(1)).toEqual([expect.stringMatching(/^BoundAudiences is empty/)]);
-    expect(await login(await signed({ sub: 'web' }))).toEqual([403, REFUSED]);
+    expect(await login(bearer)).toEqual([403, REFUSED]);
+    expect(reasons.slice(1)).toEqual(['it is for "konsul", and BoundAudiences names nobody']);
+    expect((await login(await signed({ sub: 'web', iss: issuer, aud: [] })))[0]).toBe(200);
+    expect(await login(await signed({ sub: 'web', aud: [] }))).toEqual([403, REFUSED]);
 
     const bound = { ...trusted, BoundAudiences: ['konsul'] };
     await acl.made('/v1/acl/auth-method', { ...method, Config: bound });
@@ -430,6 +444,8 @@ describe('the keys of an issuer', () => {
     expect((await login(bearer))[0]).toBe(200);
     expect((await login(await signed({ sub: 'web', iss: issuer, aud: 'shop' })))[0]).toBe(403);
     expect(reasons).toEqual(['it is for "shop", and not for any of BoundAudiences']);
+    expect(notes()).toEqual([]);
+    expect(await create(trusted)).toEqual(needsAudience);
   });
 
   test('that cannot be fetched do not affect other issuers', async () => {

@@ -104,6 +104,21 @@ test('the check names peers, namespaces and auth methods, and passes plain data'
   ]);
 });
 
+test('the check names the auth methods that need an audience', async () => {
+  const Config = { OIDCDiscoveryURL: 'https://issuer.example' };
+  const { stdout } = await consulWith(
+    consulSnapshot([
+      [27, { Name: 'any', Type: 'jwt', Config }],
+      [27, { Name: 'bound', Type: 'jwt', Config: { ...Config, BoundAudiences: ['konsul'] } }],
+      [27, { Name: 'keys', Type: 'jwt', Config: { JWKSURL: 'https://issuer.example/keys' } }],
+    ]),
+  ).run('migrate', 'check');
+  expect(stdout.split('\n').slice(1, -1)).toEqual([
+    expect.stringMatching(/^Problem: auth method "any" has OIDCDiscoveryURL and no BoundAudiences/),
+    'Problems: 1',
+  ]);
+});
+
 test('the check names the stored services and checks that Konsul cannot use', async () => {
   const stored = (CheckID: string, type: object): string =>
     JSON.stringify({ Check: { CheckID, Name: CheckID }, ChkType: { Interval: 1e9, ...type } });

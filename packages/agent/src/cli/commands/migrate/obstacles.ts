@@ -1,4 +1,5 @@
 import { ignoredByAllProxies, type RegisteredProxy } from '@konsul/mesh/core/internal';
+import { methodsWithoutAudience } from '../../../features/access/auth-methods/audience-rule.js';
 import type { NodeService } from '../../../features/data/catalog/model.js';
 import { agentServiceView } from '../../../features/data/catalog/service-view.js';
 import { serviceTable } from '../../../features/data/catalog/table.js';
@@ -50,7 +51,10 @@ export function obstaclesIn(
     isProblem: finding.denies === true || ['unsupported', 'refused'].includes(finding.type),
     text: findingText(finding),
   }));
-  found.push(...proxyObstacles(state, consul.servesEnvoy));
+  found.push(
+    ...proxyObstacles(state, consul.servesEnvoy),
+    ...methodsWithoutAudience(state).map(audienceObstacle),
+  );
   for (const { value: entry } of treeOf(state, configTable).entries()) {
     const notice = noEffectNotice(entry);
     if (notice === undefined) continue;
@@ -58,6 +62,11 @@ export function obstaclesIn(
     found.push({ isProblem: isLoss(entry), text, isCopied: true });
   }
   return { state, obstacles: found };
+}
+
+function audienceObstacle(method: string): Obstacle {
+  const text = `auth method ${JSON.stringify(method)} has OIDCDiscoveryURL and no BoundAudiences, so Konsul refuses every JWT that names an audience: set BoundAudiences in Consul first`;
+  return { isProblem: true, text };
 }
 
 /** One obstacle for each proxy or gateway, however many instances it has. */

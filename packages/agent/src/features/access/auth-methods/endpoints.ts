@@ -14,6 +14,7 @@ import { type AclQuery, queryCodec } from '../acl/endpoints.js';
 import type { AclToken } from '../acl/model.js';
 import type { IdInput } from '../acl/policy-commands.js';
 import { tokenTable } from '../acl/table.js';
+import { audienceProblem } from './audience-rule.js';
 import { deleteAuthMethod, type MethodInput, setAuthMethod } from './method-commands.js';
 import type {
   AuthMethod,
@@ -134,7 +135,8 @@ export const authMethodSet: WriteEndpoint<AuthMethodDefinition, AuthMethod> = ju
     response: authMethodTable.record,
   }),
   completedMethod,
-  methodProblem,
+  (method, state, datacenter) =>
+    methodProblem(method, state, datacenter) ?? audienceProblem(method, state),
 );
 export const authMethodDelete: WriteEndpoint<MethodInput, boolean> = writeEndpoint<
   MethodInput,

@@ -34,6 +34,10 @@ export const noteKinds = {
     text: 'has agents of a release before 0.10, which may not work with this one',
     cure: 'Upgrade them, servers first. They stay members meanwhile.',
   },
+  'audience-missing': {
+    text: 'has OIDCDiscoveryURL and no BoundAudiences, so it refuses every JWT that names an audience',
+    cure: 'Unless its JWTs have no claim aud, set BoundAudiences to the audience of those that are meant for Konsul, with konsul acl auth-method update.',
+  },
   'failover-off-at-primary': {
     text: 'has no automatic failover, because it is off at the primary',
     cure: 'Unless failover is meant to be off, set global_data.automatic_failover on the servers of the primary, and reload them.',

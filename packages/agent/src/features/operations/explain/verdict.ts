@@ -58,6 +58,7 @@ export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
           'dialled-without-area',
           'settings-differ',
           'release-too-old',
+          'audience-missing',
           'failover-off-at-primary',
         ].includes(cause),
     );

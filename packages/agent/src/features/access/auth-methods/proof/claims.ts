@@ -24,20 +24,12 @@ export function claimsProblem(
   if (config.audiences.length === 0) {
     // No audience is configured, so refuse a token that names one. Such a token was made for
     // another party, which could otherwise use it to log in here.
-    const isForOthers = audiences.length > 0 && !acceptsAnyAudience(config);
+    const isForOthers = audiences.length > 0;
     return isForOthers ? `it is for ${shown(aud)}, and BoundAudiences names nobody` : undefined;
   }
   return config.audiences.some((one) => audiences.includes(one))
     ? undefined
     : `it is for ${shown(aud)}, and not for any of BoundAudiences`;
-}
-
-/**
- * Whether an auth method accepts tokens that were made for other parties. As in Consul, it does if
- * it finds its keys by OpenID Connect discovery and names no audience.
- */
-export function acceptsAnyAudience({ keys, audiences }: JwtConfig): boolean {
-  return keys.type === 'discovery' && audiences.length === 0;
 }
 
 function timeProblem(

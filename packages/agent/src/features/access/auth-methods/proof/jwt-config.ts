@@ -24,10 +24,7 @@ export interface JwtConfig {
   readonly keys: KeySource;
   /** Accepted signature algorithms; empty: all in {@link SIGNATURE_ALGORITHMS}. */
   readonly algorithms: readonly string[];
-  /**
-   * A token must name one of these audiences. If the list is empty, a token must name none, unless
-   * the keys come from OpenID Connect discovery.
-   */
+  /** A token must name one of these audiences. If the list is empty, a token must name none. */
   readonly audiences: readonly string[];
   /** The required issuer; empty: any issuer. */
   readonly issuer: string;

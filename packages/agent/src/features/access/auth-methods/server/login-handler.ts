@@ -25,7 +25,7 @@ import { type Bindings, bindingsOf, isBound } from '../bindings.js';
 import type { LoginRequest } from '../endpoints.js';
 import { loginToken } from '../login-commands.js';
 import type { AuthMethod } from '../model.js';
-import { acceptsAnyAudience, claimsProblem, identityOfClaims } from '../proof/claims.js';
+import { claimsProblem, identityOfClaims } from '../proof/claims.js';
 import { type Identity, identityOfAccount, selectorSchema } from '../proof/identity.js';
 import { type MethodConfig, readMethodConfig } from '../proof/method-config.js';
 import { authMethodTable, bindingRuleTable, methodKey } from '../table.js';
@@ -106,7 +106,6 @@ export class LoginHandler {
       throw new RequestError('INTERNAL', `Invalid Auth Method: ${config.reason}`);
     }
     const identity = await this.#identityOf(method, config, bearerToken);
-    this.#warnOfAnyAudience(method, config);
     const nowMs = clock.wallMs();
     this.#requireLocality(method);
     const token: TokenDefinition = {
@@ -126,14 +125,6 @@ export class LoginHandler {
     if (result.type === 'value') return result.value as AclToken;
     const reason = result.type === 'failure' ? result.message : 'the log has not applied the login';
     throw new RequestError('INTERNAL', reason);
-  }
-
-  #warnOfAnyAudience({ name }: AuthMethod, config: MethodConfig): void {
-    if (config.type !== 'jwt' || !acceptsAnyAudience(config)) return;
-    this.#log.warn(`audience ${name}`, 'an auth method accepts tokens made for other services', {
-      authMethod: name,
-      reason: 'BoundAudiences is empty; set it to the audience of the tokens for Konsul',
-    });
   }
 
   /** Refuses a login by a method with global tokens, once the home has moved to another datacenter. */

@@ -25,6 +25,7 @@ import {
   preparedAreaNotes,
   unboundTenantCauses,
 } from './area-causes.js';
+import { audienceNotes } from './audience-inquiry.js';
 import { inquireDataLoss } from './data-loss-inquiry.js';
 import { probeBusy, probeRelayed, readGroup, withGroup } from './datacenter-readings.js';
 import { askAboutFailover } from './failover-inquiry.js';
@@ -133,6 +134,7 @@ export class Explainer {
           notes: [
             ...(isOwn ? preparedAreaNotes(this.#server, asker.neighbour) : []),
             ...(isOwn ? oldReleaseNotes(this.#server, asker) : []),
+            ...(isOwn ? audienceNotes(this.#server.holder.state, asker.may) : []),
             ...(failover?.notes ?? []),
           ],
         },
