@@ -386,11 +386,11 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Ui.Instances': instances({ name: 'web' }),
   'Ui.Keys': less('key:read')(),
   'Ui.Node': instances({ name: 'n1' }),
-  'Ui.Nodes': less('node:read')(),
+  'Ui.Nodes': instances(),
   'Ui.Opinions': operatorRead,
   // The handler applies the caller's rights to each instance; `http/route-rights.test.ts` tries that.
   'Ui.Service': anybody,
-  'Ui.Services': less('service:read')(),
+  'Ui.Services': instances(),
   'Ui.SummedServices': instances(),
 };
 

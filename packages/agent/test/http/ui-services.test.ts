@@ -1,5 +1,6 @@
 // `/v1/internal/ui/services` takes its sums from a server, or else makes them from the whole catalog.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { countedServices } from '../../src/features/operations/ui/counted-services.js';
 import { uiSummedServices } from '../../src/features/operations/ui/summed-services.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import type { AclDemand } from '../../src/request/access-rule.js';
@@ -19,7 +20,11 @@ const may = ({ resource, name, isPrefix }: AclDemand): boolean =>
   resource !== hidden?.resource ||
   !(isPrefix ? hidden.name.startsWith(name) : hidden.name === name);
 
-async function register(Node: string, Service: { ID: string }, Status: string): Promise<void> {
+async function register(
+  Node: string,
+  Service: { ID: string; Service: string },
+  Status: string,
+): Promise<void> {
   const Checks = [
     { CheckID: 'disk', Status: 'passing' },
     { CheckID: Service.ID, ServiceID: Service.ID, Status },
@@ -72,6 +77,51 @@ test.each([
   await api.get(PATH);
   hidden = { resource, name };
   expect((parse(await api.get(PATH)) as object[]).at(-1)).toMatchObject(expected);
+});
+
+async function itemOf(path: string, name: string): Promise<unknown> {
+  const items = parse(await api.get(`/v1/internal/ui/${path}`)) as Record<string, unknown>[];
+  return items.find((item) => (item['Name'] ?? item['Node']) === name);
+}
+
+test.each(['services', 'short-services'])('%s counts the readable instances', async (path) => {
+  expect(await itemOf(path, 'Web')).toMatchObject({ InstanceCount: 3, InstancesCritical: 1 });
+  hidden = { resource: 'node', name: 'a' };
+  expect(await itemOf(path, 'Web')).toMatchObject({
+    InstanceCount: 1,
+    InstancesPassing: 1,
+    InstancesCritical: 0,
+    InstancesUsable: 1,
+    Verdict: { Status: 'passing' },
+  });
+  hidden = undefined;
+  expect(await itemOf(path, 'Web')).toMatchObject({ InstanceCount: 3 });
+});
+
+test('a service is not called down while some of its instances are hidden', async () => {
+  hidden = { resource: 'node', name: 'a' };
+  expect(await itemOf('short-services', 'sidecar')).toMatchObject({
+    InstanceCount: 0,
+    Verdict: { Status: 'unknown' },
+  });
+  expect(await itemOf('short-services', 'loop')).toMatchObject({ Verdict: { Status: 'critical' } });
+});
+
+test('a node counts the instances of readable services', async () => {
+  expect(await itemOf('short-nodes', 'a')).toMatchObject({ InstanceCount: 3 });
+  hidden = { resource: 'service', name: 'sidecar' };
+  expect(await itemOf('short-nodes', 'a')).toMatchObject({ InstanceCount: 2 });
+  expect(await itemOf('short-services', 'sidecar')).toBeUndefined();
+  hidden = { resource: 'node', name: 'a' };
+  expect(await itemOf('short-nodes', 'a')).toBeUndefined();
+});
+
+test('more healthy instances cost no more steps for a caller that may read all nodes', async () => {
+  hidden = { resource: 'service', name: 'sidecar' };
+  const stepCount = (): number => [...countedServices(holder.state, may)].length;
+  const before = stepCount();
+  for (const ID of ['web-4', 'web-5']) await register('b', { ID, Service: 'web' }, 'passing');
+  expect(stepCount()).toBe(before);
 });
 
 test('the sums reach another agent unchanged', () => {

@@ -9,7 +9,7 @@ import type { UiChange, UiDatacenter, UiMap, UiNow, UiPart, UiServers } from './
 export interface UiService {
   /** The name under which its instances are registered. */
   readonly Name: string;
-  /** The sum of the three counts by health. */
+  /** The sum of the three counts by health. They cover the nodes that the token may read. */
   readonly InstanceCount: number;
   /** The instances whose checks all pass, with those of their nodes. */
   readonly InstancesPassing: number;
@@ -177,7 +177,7 @@ export interface UiNode {
   readonly Status: string;
   /** The name of the worst check; empty if all pass. */
   readonly CheckName: string;
-  /** The number of instances of all services on the node. */
+  /** The number of its instances, of all services that the token may read. */
   readonly InstanceCount: number;
   /** The metadata of the node. */
   readonly Meta?: TextMap;

@@ -70,7 +70,7 @@ export interface RefusingCount {
   readonly count: number;
 }
 
-/** Counts the condition `listens-on-loopback` by service, for verdicts. */
+/** Counts the condition `listens-on-loopback` by service, on the nodes that the caller may read. */
 export const conditionsRefusing: ServerEndpoint<NoRequest, readonly RefusingCount[]> = {
   name: 'Conditions.Refusing',
   kind: 'server',

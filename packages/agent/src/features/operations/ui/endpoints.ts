@@ -13,7 +13,8 @@ import { listCodec } from '../../../store/message.js';
 import { visibleReason } from '../../governance/rollouts/visible-reason.js';
 import { kindNamed } from '../../mesh/config-entries/kinds.js';
 import { showCauses, singleCauses } from './causes.js';
-import { countServices } from './counted-services.js';
+import { countSharing } from './count-sharing.js';
+import { countedServices, countServices } from './counted-services.js';
 import {
   type Causes,
   type Change,
@@ -40,6 +41,7 @@ export const uiServices: ReadEndpoint<
   rule: listOf(({ service }, may) => may({ resource: 'service', name: service, access: 'read' })),
   request: noRequestCodec,
   response: countedServicesCodec,
+  sharing: countSharing<CountedService>(({ service }) => service, countedServices),
   read: (state, _request, watch) => countServices(state, watch),
 };
 

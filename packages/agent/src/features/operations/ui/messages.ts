@@ -28,6 +28,8 @@ export interface CountedService extends CheckCounts {
   readonly resolution?: Resolution | undefined;
   /** Its instances without an agent that have left the catalog. The other counts lack them. */
   readonly hiddenCount?: number | undefined;
+  /** Whether it has instances or proxies on nodes that the caller may not read. No count includes them. */
+  readonly isPartial?: boolean | undefined;
 }
 
 /** Codec of a list of {@link CountedService}. */
@@ -43,6 +45,7 @@ export const countedServicesCodec: Codec<readonly CountedService[]> = listCodec(
     ),
     loopbackCount: maybe(count(6)),
     hiddenCount: maybe(count(8)),
+    isPartial: maybe(flag(9)),
     resolution: maybeNested(
       7,
       messageCodec<Resolution>({

@@ -6,9 +6,11 @@ import {
   nameRequestCodec,
   noRequestCodec,
 } from '../../../kit/plain-codecs.js';
+import type { AclPermissions } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
+import { Hidden } from '../../../request/lists/sharing.js';
 import { tableKey } from '../../../store/byte-string.js';
-import { type Filtered, filterMap } from '../../../store/filtered.js';
+import { type Filtered, filteredOut, filterMap } from '../../../store/filtered.js';
 import {
   count,
   listCodec,
@@ -18,11 +20,11 @@ import {
   messageCodec,
   text,
 } from '../../../store/message.js';
-import { listValues } from '../../../store/read-table.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { ownChecks } from '../../data/catalog/checks.js';
 import { checkTable, nodeTable, serviceTable } from '../../data/catalog/table.js';
+import { countSharing, hiddenBy, mayReadAll, toRead } from './count-sharing.js';
 import { type Labels, labelsCodec, type ShortInstance, shortInstanceCodec } from './messages.js';
 import { decidingCheck, instanceShortener, outputOf } from './short-instances.js';
 
@@ -56,27 +58,40 @@ export const uiNodes: ReadEndpoint<NoRequest, readonly ShortNode[], Filtered<Sho
       labels: maybeNested(6, labelsCodec),
     }),
   ),
-  read(state, _request, watch) {
-    const index = watchNodes(state, '', watch);
-    const value = filterMap(
-      listValues(state, nodeTable, watch).value,
-      ({ node, address, meta }) => {
-        const { status = 'passing', name = '' } = decidingCheck(ownChecks(state, node)) ?? {};
-        const InstanceCount = treeOf(state, serviceTable).count(tableKey(node));
-        const labels = { tags: [], meta };
-        return {
-          Node: node,
-          Address: address,
-          Status: status,
-          CheckName: name,
-          InstanceCount,
-          labels,
-        };
-      },
-    );
-    return { index, value };
-  },
+  sharing: countSharing<ShortNode>(({ Node }) => Node, shortNodes),
+  read: (state, _request, watch) => ({
+    index: watchNodes(state, '', watch),
+    value: filterMap(shortNodes(state, mayReadAll), (one) =>
+      one instanceof Hidden ? filteredOut : one,
+    ),
+  }),
 };
+
+/** The nodes that a caller may read, each with the number of its instances that the caller may read. */
+function* shortNodes(
+  state: State,
+  may: AclPermissions,
+): Generator<ShortNode | Hidden | typeof filteredOut> {
+  const instances = treeOf(state, serviceTable);
+  const readsAll = may({ ...toRead('service', ''), isPrefix: true });
+  for (const { value } of treeOf(state, nodeTable).entries()) {
+    const { node, address, meta } = value;
+    if (!may(toRead('node', node))) {
+      yield hiddenBy(may, toRead('node', node));
+      continue;
+    }
+    let InstanceCount = instances.count(tableKey(node));
+    for (const instance of readsAll ? [] : instances.entries(tableKey(node))) {
+      const demand = toRead('service', instance.value.service);
+      const isReadable = may(demand);
+      if (!isReadable) InstanceCount -= 1;
+      yield isReadable ? filteredOut : hiddenBy(may, demand);
+    }
+    const { status = 'passing', name = '' } = decidingCheck(ownChecks(state, node)) ?? {};
+    const labels = { tags: [], meta };
+    yield { Node: node, Address: address, Status: status, CheckName: name, InstanceCount, labels };
+  }
+}
 
 /** One node; undefined if the catalogue does not have it, or the caller may not see it. */
 export const uiNode: ReadEndpoint<NameRequest, NodeDetail | undefined> = {

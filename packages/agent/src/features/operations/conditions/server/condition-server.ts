@@ -52,7 +52,7 @@ class ConditionServer implements ServerModule {
   readonly answers: readonly BoundEndpoint[] = [
     bind(conditionsReport, (report, caller) => this.#take(report, caller)),
     bind(conditionsList, ({ name }, caller) => this.#list(name, caller)),
-    bind(conditionsRefusing, () => this.#refusing()),
+    bind(conditionsRefusing, (_, asker) => this.#refusing(asker)),
   ];
   readonly #server: ServerParts;
   readonly #work: LeaderWork;
@@ -115,7 +115,7 @@ class ConditionServer implements ServerModule {
     };
   }
 
-  async #refusing(): Promise<readonly RefusingCount[]> {
+  async #refusing({ may }: RequestCaller): Promise<readonly RefusingCount[]> {
     const { holder, context } = this.#server;
     const pace = paceOf(context.clock, { group: 'foreground' });
     const counts = new Map<string, number>();
@@ -123,6 +123,7 @@ class ConditionServer implements ServerModule {
       const { state } = holder;
       for (const { name, node, subject } of this.#conditionsOf(member)) {
         if (name !== 'listens-on-loopback') continue;
+        if (!may({ resource: 'node', name: node, access: 'read' })) continue;
         const instance = treeOf(state, serviceTable).get(tableKey(node, subject));
         if (instance !== undefined && worstOf(checksBearingOn(state, instance)) !== 'critical')
           counts.set(instance.service, (counts.get(instance.service) ?? 0) + 1);
