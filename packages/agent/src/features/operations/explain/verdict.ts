@@ -115,7 +115,7 @@ function isHiding({ cause }: Outcome['causes'][number]): boolean {
 }
 
 function stopsGlobalWrites({ cause }: Outcome['causes'][number]): boolean {
-  return ['primary-unreachable', 'primary-waiting', 'no-elected-primary'].includes(cause);
+  return cause === 'primary-unreachable' || cause === 'no-elected-primary';
 }
 
 function isOutOfDate({ cause }: Outcome['causes'][number]): boolean {
