@@ -55,23 +55,26 @@ export function isBackupDue(
   return at.nowMs - newestAtMs >= at.intervalMs;
 }
 
-/** A backup that could be read. */
+/** A backup after an attempt to read it. */
 export interface ReadBackup extends BackupFile {
-  readonly origin: ImageOrigin;
+  /** Undefined if the file cannot be read. */
+  readonly origin: ImageOrigin | undefined;
 }
 
 /**
  * The backups that may be deleted in their turn: those since the server last lost its data. A loss
  * shows as another cluster id, or as a lower index, since fixed node ids give the same cluster id
  * again. The first backup after a loss is left out, because the growing index of the later ones
- * would soon hide the loss.
+ * would soon hide the loss. An unreadable file counts as a loss, since it may be the only sign of one.
  *
  * @param files - newest first.
  */
 export function backupsSinceLoss(files: readonly ReadBackup[]): readonly ReadBackup[] {
   const firstAt = files.findIndex(({ origin }, at) => {
+    if (origin === undefined) return true;
+    if (at === files.length - 1) return false;
     const older = files[at + 1]?.origin;
-    if (older === undefined) return false;
+    if (older === undefined) return true;
     const isOtherCluster = older.clusterId !== '' && older.clusterId !== origin.clusterId;
     return isOtherCluster || older.index > origin.index;
   });

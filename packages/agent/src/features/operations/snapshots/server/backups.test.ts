@@ -188,12 +188,40 @@ test('a backup from before the cluster had an id is deleted like any other', asy
   expect(await keptIndexes()).toEqual([3, 4]);
 });
 
-test('an unreadable file stays, and the backups around it are deleted', async () => {
+/** Damages the newest backup, and returns a function that repairs it. */
+async function damageNewest(): Promise<() => Promise<void>> {
+  const name = backupName(owner, clock.wallMs());
+  const archive = await disk.readFile(`/backups/${name}`);
+  await writeFileAtomically(disk, '/backups', name, Buffer.from('damaged'));
+  return () => writeFileAtomically(disk, '/backups', name, archive);
+}
+
+test('deletion stops at an unreadable file, which may be the only sign of a loss', async () => {
+  await backUpAt('c', 290, 300, 20);
+  await damageNewest();
+  await backUpAt('c', 400, 500);
+  expect(await keptIndexes()).toEqual([290, 300, 'unreadable', 400, 500]);
+  await backUpAt('c', 600, 700);
+  expect(await keptIndexes()).toEqual([290, 300, 'unreadable', 400, 600, 700]);
+});
+
+test('a loss is still detected when the last file before it becomes readable again', async () => {
+  await backUpAt('c', 290, 300);
+  const repair = await damageNewest();
+  await backUpAt('c', 20, 400, 500);
+  await repair();
+  await backUpAt('c', 600);
+  expect(await keptIndexes()).toEqual([290, 300, 20, 500, 600]);
+});
+
+test('once an unreadable file is removed, the backups around it are deleted', async () => {
   await backUpAt('c', 1, 2);
   const name = backupName(owner, clock.wallMs());
-  await writeFileAtomically(disk, '/backups', name, Buffer.from('damaged'));
-  await backUpAt('c', 3, 4, 5);
-  expect(await keptIndexes()).toEqual(['unreadable', 4, 5]);
+  await damageNewest();
+  await backUpAt('c', 3, 4);
+  await disk.remove(`/backups/${name}`);
+  await backUpAt('c', 5);
+  expect(await keptIndexes()).toEqual([4, 5]);
 });
 
 test('a backup with a date in the future stays, and does not stop the deletion of others', async () => {

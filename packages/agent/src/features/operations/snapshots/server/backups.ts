@@ -68,8 +68,8 @@ export class Backups {
    */
   #newestAtMs: number | undefined;
   #failure = '';
-  /** The origins of the files by name, so that each file is read only once. */
-  #origins = new Map<string, ImageOrigin>();
+  /** The origins of the files by name, so that a readable file is read only once. */
+  #origins = new Map<string, ImageOrigin | undefined>();
 
   constructor(options: BackupsOptions) {
     this.#options = options;
@@ -175,8 +175,8 @@ export class Backups {
   }
 
   /**
-   * The backups up to `nowMs`, newest first. A file that cannot be read, or whose date is later, is
-   * left out: nothing shows that the newest backup replaces it.
+   * The backups up to `nowMs`, newest first. A file whose date is later is left out: nothing shows
+   * that the newest backup replaces it.
    */
   async #readBackups(owner: BackupOwner, nowMs: number): Promise<readonly ReadBackup[]> {
     const { disk, settings } = this.#options;
@@ -184,7 +184,7 @@ export class Backups {
     for (const file of backupsAmong(await disk.list(settings.directory), owner)) {
       if (file.madeAtMs > nowMs) continue;
       const origin = this.#origins.get(file.name) ?? (await this.#readOrigin(file.name));
-      if (origin !== undefined) files.push({ ...file, origin });
+      files.push({ ...file, origin });
     }
     this.#origins = new Map(files.map(({ name, origin }) => [name, origin]));
     return files;
@@ -194,10 +194,10 @@ export class Backups {
     try {
       return (await this.#open(name)).origin;
     } catch (error) {
-      this.#options.logger.warn('a backup cannot be read, and stays until you delete it', {
-        file: name,
-        error,
-      });
+      this.#options.logger.warn(
+        'a backup cannot be read, so no older one is deleted; move away the older ones that you need, then delete this file',
+        { file: name, error },
+      );
       return undefined;
     }
   }
