@@ -50,7 +50,7 @@ const OF_DATACENTER = [
   ['operator raft list-peers', /(?:dc1-server-\d.*){3}/s, /leader/],
   ['operator usage instances', /5\d\d\d/, /5\d\d\d/],
   ['rollout list', 2, /open-rollout/],
-  ['rollout show open-rollout', /done/, /done/],
+  ['rollout show open-rollout', /done.*Before +After/s, /done.*values are not shown/s],
   ['service get open-svc-1', 100, 50],
 ];
 

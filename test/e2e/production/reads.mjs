@@ -163,7 +163,7 @@ function keyReads() {
     forOperators('global/usage', /"Items"/),
     forOperators('mirror', /^\[\]/),
     read('rollout-prefixes', 2, 2, 0, ofRollouts),
-    forOperators('rollout/open-rollout', /global\/app\/0/),
+    read('rollout/open-rollout', /"After"/, /^(?!.*"(?:Before|After)").*global\/app\/0/s, REFUSED),
     forOperators('rollout/open-rollout/datacenters', /"dc2"/),
     read('rollouts', 2, /open-rollout/, 0, ofRollouts),
   ];

@@ -58,7 +58,9 @@ const NOTES = `## Rules that do not fit into the table
   \`operator:write\`, allow pausing, continuing and aborting an active rollout. Aborting a finished rollout restores
   the old values, so it needs the permissions to write them, and \`operator:write\` is not enough.
   A caller sees a rollout if it has \`operator:read\` or may read all items that the rollout changes. \`operator:read\`
-  alone does not show the old and new values: they need the permission to read the items.
+  alone does not show the old and new values: they need the permission to read all the items. The values of a key also
+  need \`key:write\` on it, since they may be secrets that were overwritten or deleted. A change whose values are hidden has
+  neither \`Before\` nor \`After\`.
 - DNS queries carry no token, so the agent answers them with the permissions of \`acl.tokens.dns\`, or of \`acl.tokens.default\`
   if that is not set. Nodes and services that this token may not read are treated as if they did not exist.
 `;

@@ -150,7 +150,8 @@ test('callers see and steer a rollout by their rights on its keys, or as operato
     const newValue = async (client: Datacenter): Promise<unknown> =>
       (await client.rollout())?.Changes[0]?.After;
     expect(await Promise.all([foreign, reader, operator].map(listed))).toEqual([0, 1, 1]);
-    expect(await Promise.all([reader, operator].map(newValue))).toEqual([btoa('new'), undefined]);
+    const values = await Promise.all([writer, reader, operator].map(newValue));
+    expect(values).toEqual([btoa('new'), undefined, undefined]);
     await expect(newValue(foreign)).rejects.toThrow('operator:read');
     await expect(reader.steer('pause')).rejects.toThrow('key:write');
     await writer.steer('pause');

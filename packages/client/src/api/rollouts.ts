@@ -34,7 +34,7 @@ export interface RolloutChange {
   readonly Name: string;
   /** The effect on the item as it was at the start of the rollout. */
   readonly Action: 'create' | 'change' | 'delete';
-  /** Null if the item did not exist. Missing if the answer has no values, like `After`. */
+  /** Null if the item did not exist. Missing if the values are left out, like `After`. */
   readonly Before?: Base64 | null;
   /** Null for a deletion. */
   readonly After?: Base64 | null;

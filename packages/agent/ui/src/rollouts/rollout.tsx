@@ -95,6 +95,13 @@ function OneChange({ change }: { readonly change: api.RolloutChange }): JSX.Elem
         {Name} <span class="small">{`${Kind}, ${Action}d`}</span>
       </h3>
       {before !== undefined && after !== undefined && <Difference before={before} after={after} />}
+      {After === undefined && (
+        <p class="small">
+          The values are not shown. They need the permission to read all items of the rollout
+          {Kind === 'key' && ', and to write this key'}. After a rollback, they are kept only if
+          they fit into 64 KiB.
+        </p>
+      )}
     </li>
   );
 }

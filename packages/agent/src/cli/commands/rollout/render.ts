@@ -82,7 +82,8 @@ export function datacentersText(datacenters: readonly api.RolloutDatacenter[]): 
 }
 
 function valueText(value: api.Base64 | null | undefined): string {
-  if (value === undefined || value === null) return '-';
+  if (value === undefined) return '(hidden)';
+  if (value === null) return '-';
   const bytes = Buffer.from(value, 'base64');
   if (!isUtf8(bytes)) return `(${bytes.length} bytes)`;
   const text = oneLine(bytes.toString());

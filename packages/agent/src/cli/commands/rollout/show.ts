@@ -10,6 +10,8 @@ import { follow } from './follow.js';
 import { changesText, datacentersText, headText, rolloutRow } from './render.js';
 
 const COLUMNS = ['ID', 'State', 'Wave', 'Changes', 'Notes'];
+const NO_VALUES =
+  'Some values are not shown. They need the permission to read all items, and key:write for a key. After a rollback, they are kept only if they fit into 64 KiB.';
 
 /** `rollout list`. */
 export const rolloutList: CliCommand = {
@@ -30,7 +32,7 @@ export const rolloutList: CliCommand = {
 /** `rollout show`. */
 export const rolloutShow: CliCommand = {
   usage: '[options] ID',
-  help: 'Shows a rollout with the old and new values of its items, and its status in each datacenter. For a rollout that was halted, aborted or reverted, these values are shown only if together they take at most 64 KiB.',
+  help: 'Shows a rollout with the old and new values of its items, and its status in each datacenter. The values of a key need key:write. For a rollout that was halted, aborted or reverted, these values are shown only if together they take at most 64 KiB.',
   flags: [
     ...serverFlags,
     ...formatFlag,
@@ -54,8 +56,11 @@ export const rolloutShow: CliCommand = {
     if (isJson) {
       const fields = Object.fromEntries(sortedEntries({ ...rollout }));
       say(JSON.stringify({ ...fields, Datacenters: datacenters }, undefined, 2));
-    } else
-      say([headText(rollout), changesText(rollout), datacentersText(datacenters)].join('\n\n'));
+    } else {
+      const notes = rollout.Changes.some(({ After }) => After === undefined) ? [NO_VALUES] : [];
+      const parts = [headText(rollout), changesText(rollout), ...notes];
+      say([...parts, datacentersText(datacenters)].join('\n\n'));
+    }
     return code;
   },
 };

@@ -29,7 +29,7 @@ import { type Rollout, type RolloutPrefix, type RolloutRecord, withoutValues } f
 import { findRollout } from './records.js';
 import type { DatacenterReport } from './reports.js';
 import { deniedWrite } from './requested-writes.js';
-import { mayRead, operatorRead, operatorWrite, steerDemands } from './rights.js';
+import { mayRead, operatorRead, operatorWrite, steerDemands, withVisibleValues } from './rights.js';
 import { prefixTable, rolloutKey, rolloutRecordCodec, rolloutTable } from './table.js';
 import { visibleOverview, withVisibleReason } from './visible-reason.js';
 
@@ -60,16 +60,14 @@ export const rolloutList: ReadEndpoint<NoRequest, readonly Rollout[]> = {
   },
 };
 
-/** One rollout, as a list of one or none. Only callers that may read its items get the values. */
+/** One rollout, as a list of one or none. It has only the values that the caller may see. */
 export const rolloutGet: ReadEndpoint<string, readonly Rollout[]> = {
   name: 'Rollout.Get',
   kind: 'read',
   rule: {
     authorise: mayLook.authorise,
     show(rollouts, may) {
-      const value = rollouts.map((one) =>
-        withVisibleReason(mayRead(one, may) ? one : withoutValues(one), may),
-      );
+      const value = rollouts.map((one) => withVisibleReason(withVisibleValues(one, may), may));
       return { value, isTrimmed: value.some((one, at) => one !== rollouts[at]) };
     },
   },
@@ -99,7 +97,7 @@ export const rolloutStart: ServerEndpoint<StartRequest, Overview> = {
   rule: {
     authorise: ({ writes }, state, may) => deniedWrite(writes, state, globalPermissions(may)),
     show({ rollout, reports }, may) {
-      const shown = mayRead(rollout, may) ? rollout : withoutValues(rollout);
+      const shown = withVisibleValues(rollout, may);
       return { value: visibleOverview({ rollout: shown, reports }, may), isTrimmed: false };
     },
   },

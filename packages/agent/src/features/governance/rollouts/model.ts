@@ -162,6 +162,10 @@ const NO_BYTES = new Uint8Array(0);
  * out", because real values are never empty: even a KV value includes its flags.
  */
 export function withoutValues<Record extends RolloutRecord>(rollout: Record): Record {
-  const changes = rollout.changes.map((one) => ({ ...one, value: NO_BYTES, before: NO_BYTES }));
-  return { ...rollout, changes };
+  return { ...rollout, changes: rollout.changes.map(changeWithoutValues) };
+}
+
+/** Like {@link withoutValues}, for one change. */
+export function changeWithoutValues(change: RolloutChange): RolloutChange {
+  return { ...change, value: NO_BYTES, before: NO_BYTES };
 }

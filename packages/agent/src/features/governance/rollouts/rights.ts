@@ -7,7 +7,13 @@ import { roleOf } from '../../global/federation/table.js';
 import { kindNamed } from '../../mesh/config-entries/kinds.js';
 import { rolloutIn } from './claims.js';
 import { itemTypeOf } from './item-types.js';
-import { isActive, type RolloutChange, type RolloutRecord } from './model.js';
+import {
+  changeWithoutValues,
+  isActive,
+  type RolloutChange,
+  type RolloutRecord,
+  withoutValues,
+} from './model.js';
 import { findRollout } from './records.js';
 
 export const operatorRead: AclDemand = { resource: 'operator', name: '', access: 'read' };
@@ -36,6 +42,23 @@ export function changeDemands(
 /** Whether a caller may read all items of a rollout. */
 export function mayRead({ changes }: RolloutRecord, may: AclPermissions): boolean {
   return changes.every((change) => changeDemands(change, 'read').every(may));
+}
+
+/**
+ * A rollout with only the values that a caller may see; the same object if nothing is hidden. A
+ * key's values need the right to write it, as its history does: both may be secrets that were
+ * overwritten or deleted to hide them from the key's readers.
+ */
+export function withVisibleValues<Record extends RolloutRecord>(
+  rollout: Record,
+  may: AclPermissions,
+): Record {
+  if (!mayRead(rollout, may)) return withoutValues(rollout);
+  const isVisible = (change: RolloutChange): boolean =>
+    itemTypeOf(change.key) !== 'key' || changeDemands(change, 'write').every(may);
+  if (rollout.changes.every(isVisible)) return rollout;
+  const changes = rollout.changes.map((one) => (isVisible(one) ? one : changeWithoutValues(one)));
+  return { ...rollout, changes };
 }
 
 /**

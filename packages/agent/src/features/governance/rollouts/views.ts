@@ -15,7 +15,7 @@ import {
 import type { DatacenterReport } from './reports.js';
 import { waveOf } from './waves.js';
 
-/** JSON of a rollout. Its changes have `Before` and `After` only if it contains the values. */
+/** JSON of a rollout. A change has `Before` and `After` only if it contains its values. */
 export function rolloutView(rollout: RolloutRecord | Rollout): api.Rollout {
   return {
     ID: rollout.id,
