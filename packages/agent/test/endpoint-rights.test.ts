@@ -265,7 +265,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Federation.Write': refused('key:write')({ command: globalWrite }),
   'Federation.WriteBack': aclWrite,
   'GlobalBounds.Usage': operatorRead,
-  'GlobalHistory.Get': refused('key:read')({ entry: 'global/x' }),
+  'GlobalHistory.Get': refused('key:write')({ entry: 'global/x' }),
   'GlobalHistory.Undo': refused('key:write')({ entry: 'global/x' }),
   'GlobalLock.Apply': refused('key:write')({ action: 'renew', key: 'global/x' }),
   'GlobalLock.Decide': refused('key:write')({ request: { action: 'renew', key: 'global/x' } }),
