@@ -145,7 +145,7 @@ async function runFaults(dc1, dc2, { calls, instances, upstream }) {
 
 async function run(directory) {
   const [one, two] = await createClosedSites();
-  await konsul(['secure', 'init'], { cwd: directory });
+  await konsul(['secure', 'init', '-shared'], { cwd: directory });
   const file = await readFile(join(directory, 'konsul-server-security.json'), 'utf8');
   const shared = { directory, token: JSON.parse(file).management_token };
   const dc1 = new ClosedDatacenter('dc1', one, shared, { connect: { run_proxies: true } });

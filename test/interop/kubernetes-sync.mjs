@@ -82,7 +82,7 @@ class Datacenter {
 
 /** Follows the guide. The sync's token is made before its datacenter joins the federation. */
 async function startFederation(machine) {
-  await konsul(['secure', 'init'], { cwd: machine.directory });
+  await konsul(['secure', 'init', '-shared'], { cwd: machine.directory });
   const file = readFileSync(join(machine.directory, 'konsul-server-security.json'), 'utf8');
   const both = [1, 2].map((at) => new Datacenter(at, machine, JSON.parse(file).management_token));
   const [dc1, dc2] = both;

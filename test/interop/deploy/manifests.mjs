@@ -119,7 +119,7 @@ class Cluster {
 /** Runs the pods with Secrets that are made by hand, then replaces all servers' pods at once. */
 export async function checkPods(image, work) {
   const cluster = new Cluster(image, work);
-  await run([EXECUTABLE, 'secure', 'init'], { cwd: work });
+  await run([EXECUTABLE, 'secure', 'init', '-shared'], { cwd: work });
   const fileOf = (role) => fs.readFileSync(`${work}/konsul-${role}-security.json`, 'utf8');
   for (const role of ['server', 'client']) {
     cluster.secrets[`konsul-${role}-security`] = { [`konsul-${role}-security.json`]: fileOf(role) };

@@ -1,4 +1,4 @@
-// Three servers and a client agent, secured by `konsul secure init`, for other projects' programs.
+// Three servers and a client agent, secured by `secure init -shared`, for other projects' programs.
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ export class ClosedCluster {
   }
 
   async start() {
-    const said = await konsul(['secure', 'init'], { cwd: this.#directory });
+    const said = await konsul(['secure', 'init', '-shared'], { cwd: this.#directory });
     [this.#token] = /[0-9a-f-]{36}/.exec(said);
     // The client agent listens where the guide and the commands expect it.
     this.client = this.#agent('client', {

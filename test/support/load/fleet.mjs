@@ -128,12 +128,18 @@ export function addressOf(network, number) {
   return `${network}.${Math.floor(number / 250)}.${(number % 250) + 1}`;
 }
 
+/** Releases up to 0.10 lack `-shared`, and write the shared files without it. */
+function writeSharedFiles(command, cwd) {
+  const [program, ...words] = command.split(' ');
+  const init = (...flags) => execFileSync(program, [...words, 'secure', 'init', ...flags], { cwd });
+  init(...(init('-help').includes('-shared') ? ['-shared'] : []));
+}
+
 /** Starts and fills a fleet, runs `use` with it, and kills its agents afterwards. */
 export function withFleet(command, options, use) {
   return withDirectory((directory) => {
-    const [program, ...words] = command.split(' ');
     const { servers = 1, clients = 1 } = options;
-    execFileSync(program, [...words, 'secure', 'init'], { cwd: directory });
+    writeSharedFiles(command, directory);
     const fileOf = (agent) =>
       `${directory}/konsul-${agent < servers ? 'server' : 'client'}-security.json`;
     const secretsOf = (agent) => JSON.parse(readFileSync(fileOf(agent), 'utf8'));

@@ -24,7 +24,7 @@ export class ClosedDatacenter {
   /** The processes of the gateways, in the order of `gatewayAddresses`. */
   gateways = [];
 
-  /** @param shared - `directory` with the files of `konsul secure init`, and the first `token`. */
+  /** @param shared - `directory` with the files of `konsul secure init -shared`, and the first `token`. */
   constructor(name, site, { directory, token }, clientConfig) {
     this.name = name;
     this.site = site;

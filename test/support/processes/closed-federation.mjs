@@ -241,7 +241,10 @@ export class Fleet {
     this.#secured = members;
     this.write('roots.pem', '');
     const flags = [`-datacenter=${members}`, `-primary=${members[0]}`, '-no-dns'];
-    await this.callerAt(undefined).konsul('secure init', ...(this.hasSharedFiles ? [] : flags));
+    await this.callerAt(undefined).konsul(
+      'secure init',
+      ...(this.hasSharedFiles ? ['-shared'] : flags),
+    );
     this.token = this.readJson(this.securityFiles[0]).management_token;
     this.reconnect();
   }

@@ -43,7 +43,20 @@ function issue(host: FakeHost, name: string, datacenter: string) {
 const isSignedBy = (pem: string, issuer: string): boolean =>
   new X509Certificate(pem).verify(new X509Certificate(issuer).publicKey);
 
-describe('secure init -datacenter', () => {
+describe('secure init', () => {
+  it('without flags writes the files of dc1, whose clients get no join token', async () => {
+    const host = await secured();
+    expect(Object.keys(host.files).sort()).toEqual([CLIENT, SERVER, ROOT]);
+    expect(fileOf(host, CLIENT)).toMatchObject({ datacenter: 'dc1' });
+    expect(fileOf(host, CLIENT).join_token).toBeUndefined();
+  });
+
+  it('prints the day on which the CA expires, after three years', async () => {
+    const host = await secured();
+    const day = new Date(host.wallMs() + 1095 * 86_400_000).toISOString().slice(0, 10);
+    expect(host.out).toContain(`expires on ${day}. Before then, run: konsul secure renew`);
+  });
+
   it('datacenters share no secret, and each can sign only its own names', async () => {
     const host = await secured('-datacenter=DC1, dc2', '-datacenter=dc1');
     expect(Object.keys(host.files)).toHaveLength(5);
@@ -124,7 +137,9 @@ describe('secure init -datacenter', () => {
     ['init -datacenter=dc2 -services=web,consul', 'Only servers register'],
     ['init -datacenter=dc2 -primary=dc3', '-primary needs konsul-dc3-server.json'],
     ['init -datacenter=dc2 -domain=acme', 'was written for the domain "consul"'],
-    ['init -no-dns', '-no-dns needs -datacenter'],
+    ['init', `${SERVER} already exists`],
+    ['init -shared -no-dns', '-shared excludes -no-dns'],
+    ['init -shared -datacenter=dc2', '-shared excludes -datacenter'],
     [`renew ${SERVER} ${ROOT}`, 'is the root file'],
     [`federate -primary=dc1 ${SERVER} ${CLIENT}`, 'is for client agents'],
     [`move -finish -days=1 ${SERVER}`, 'are for the first step'],
@@ -184,7 +199,7 @@ describe('secure move', () => {
       'GET /v1/operator/federation': { Datacenter: 'dc1', Role: 'none', Members: [] },
       'GET /v1/operator/machines?dc=dc1': [{ Name: 'web-1', Status: 'outdated' }],
     });
-    host.files = { ...(await secured()).files };
+    host.files = { ...(await secured('-shared')).files };
     const { code, stderr } = await host.run('secure', 'move', 'konsul-server-security.json');
     expect([code, stderr]).toEqual([1, expect.stringContaining('no security_file: web-1.')]);
     expect(host.files[ROOT]).toBeUndefined();

@@ -8,7 +8,7 @@ const CLIENT = 'konsul-client-security.json';
 
 async function secured(): Promise<FakeHost> {
   const host = new FakeHost();
-  expect(await host.run('secure', 'init')).toMatchObject({ code: 0 });
+  expect(await host.run('secure', 'init', '-shared')).toMatchObject({ code: 0 });
   return host;
 }
 
@@ -16,7 +16,7 @@ function fileOf(host: FakeHost, name: string): Record<string, unknown> {
   return JSON.parse(String(host.files[name]));
 }
 
-describe('secure init', () => {
+describe('secure init -shared', () => {
   it('the client file contains all that clients need to join, but no private key of the authority', async () => {
     const host = await secured();
     const server = fileOf(host, SERVER);
@@ -34,7 +34,7 @@ describe('secure init', () => {
     );
     expect(certificate.subjectAltName).not.toContain('server');
     expect(host.out).toContain(`CONSUL_HTTP_TOKEN=${server['management_token']}`);
-    expect(await host.run('secure', 'init')).toMatchObject({ code: 1 });
+    expect(await host.run('secure', 'init', '-shared')).toMatchObject({ code: 1 });
     expect(fileOf(host, SERVER)).toEqual(server);
   });
 

@@ -17,7 +17,7 @@ const PAUSE_MS = 20;
 
 const cluster = await clusterOfThisFile();
 const hosts = ['127.0.36.11', '127.0.36.12', '127.0.36.13'];
-const { exitCode, stdout } = await runKonsul(['secure', 'init'], {}, cluster.directory);
+const { exitCode, stdout } = await runKonsul(['secure', 'init', '-shared'], {}, cluster.directory);
 if (exitCode !== 0) throw new Error(stdout);
 const token = /CONSUL_HTTP_TOKEN=(\S+)/.exec(stdout)?.[1] ?? '';
 const roles = ['server', 'client'] as const;
@@ -77,7 +77,7 @@ test('a secured cluster changes its authority and renews its certificates withou
   const loading = load();
   const next = join(cluster.directory, 'next');
   await mkdir(next);
-  expect((await runKonsul(['secure', 'init'], {}, next)).exitCode).toBe(0);
+  expect((await runKonsul(['secure', 'init', '-shared'], {}, next)).exitCode).toBe(0);
   const former = await readFile(pathOf('client'));
   await writeFile(pathOf('client'), await readFile(join(next, nameOf('client'))));
   const foreign = await client.command('reload');

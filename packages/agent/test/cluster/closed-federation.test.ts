@@ -10,7 +10,7 @@ const FEDERATION = '/v1/operator/federation';
 const CONFIGURATION = '/v1/connect/ca/configuration';
 
 const cluster = await clusterOfThisFile();
-const { stdout } = await runKonsul(['secure', 'init'], {}, cluster.directory);
+const { stdout } = await runKonsul(['secure', 'init', '-shared'], {}, cluster.directory);
 const token = /CONSUL_HTTP_TOKEN=(\S+)/.exec(stdout)?.[1] ?? '';
 const hosts = ['127.0.37.11', '127.0.37.12'] as const;
 const serverOf = (name: string, host: string, primary = 'dc1'): AgentProcess =>

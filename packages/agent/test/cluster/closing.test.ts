@@ -12,7 +12,7 @@ import {
 } from './cluster-harness.js';
 
 const cluster = await clusterOfThisFile();
-const { stdout } = await runKonsul(['secure', 'init'], {}, cluster.directory);
+const { stdout } = await runKonsul(['secure', 'init', '-shared'], {}, cluster.directory);
 const token = /CONSUL_HTTP_TOKEN=(\S+)/.exec(stdout)?.[1] ?? '';
 const hosts = ['127.0.36.31', '127.0.36.32', '127.0.36.33'];
 const securityFileOf = (role: string): string =>

@@ -15,7 +15,7 @@ const page = readFileSync(new URL('../../../../docs/guides/access.md', import.me
 const operatorRules = /in `operators\.hcl`:\n\n```hcl\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
 
 const cluster = await clusterOfThisFile();
-const { stdout } = await runKonsul(['secure', 'init'], {}, cluster.directory);
+const { stdout } = await runKonsul(['secure', 'init', '-shared'], {}, cluster.directory);
 const management = /CONSUL_HTTP_TOKEN=(\S+)/.exec(stdout)?.[1] ?? '';
 const hosts = ['127.0.61.1', '127.0.61.2', '127.0.61.3', '127.0.61.4'];
 const serverOf = (datacenter: string, host: string, primary: string): AgentProcess =>

@@ -16,7 +16,7 @@ const reload = async (at: number, source: string) => {
 const fileAt = (at: number) => ({ security_file: fleet.path(`${at}.json`) });
 
 test('a move ends only when all servers have their files, and a client that was off gets in later', async () => {
-  await Promise.all([fleet.init(''), foreign.init('')]);
+  await Promise.all([fleet.init('-shared'), foreign.init('-shared')]);
   await Promise.all([hand('1.json', OLD), hand('2.json', OLD)]);
   await hand('3.json', 'konsul-client-security.json');
   await fleet.server('server-1', 1, fileAt(1));
@@ -51,7 +51,7 @@ test('a move ends only when all servers have their files, and a client that was 
 });
 
 test('-force ends a move although a server has the old file, and names it', async () => {
-  await forced.init('');
+  await forced.init('-shared');
   await forced.server('server-1', 1, { security_file: forced.path(OLD) });
   await forced.hasNode('server-1', 1, ['consul']);
   await forced.konsul(`secure move ${OLD}`);

@@ -77,7 +77,7 @@ export async function fleetOfThisFile(subnet: number): Promise<Fleet> {
     },
 
     async init(flags: string) {
-      const printed = await fleet.konsul(`secure init ${flags}`.trim());
+      const printed = await fleet.konsul(`secure init ${flags}`);
       fleet.token = /CONSUL_HTTP_TOKEN=(\S+)/.exec(printed)?.[1] ?? '';
     },
 

@@ -7,7 +7,7 @@ const fleet = await fleetOfThisFile(123);
 const SEGMENT_PORT = 8303;
 
 test('running clients enrol under their names and keep their services, and a stranger with their ids does not', async () => {
-  await fleet.init('');
+  await fleet.init('-shared');
   const hand = (name: string, source: string) => copyFile(fleet.path(source), fleet.path(name));
   await hand('s.json', 'konsul-server-security.json');
   const segments = [{ name: 'alpha', port: SEGMENT_PORT }];

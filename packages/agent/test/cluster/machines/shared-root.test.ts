@@ -19,7 +19,7 @@ async function edit(fieldsOf: (present: Fields, fresh: Fields) => Partial<Fields
 }
 
 test('a server with a shared file keeps a root that a client agent needs', async () => {
-  await Promise.all([fleet.init(''), next.init('')]);
+  await Promise.all([fleet.init('-shared'), next.init('-shared')]);
   const server = await startLateAgent(fleet, { name: 'server', at: 1, file: SERVER });
   const client = await startLateAgent(fleet, { name: 'web', at: 2, file: CLIENT });
   const restartBoth = async (): Promise<void> => {

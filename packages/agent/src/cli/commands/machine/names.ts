@@ -18,7 +18,7 @@ export const machineList: CliCommand = {
     if (isJson) return sayJson(say, machines);
     if (machines.length === 0) {
       say(
-        'No machine has enrolled. Machines do so with the files of: konsul secure init -datacenter',
+        'No machine has enrolled. Machines do so with the files that "konsul secure init" writes without -shared.',
       );
       return 0;
     }

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { NEW_TENANT_BYTES_MAX, type SecurityFile } from '../../../config/security-file-fields.js';
 import type { CommandContext } from '../../command.js';
 import { readDomain } from '../tls/days.js';
@@ -13,10 +14,10 @@ import {
   trusts,
 } from './operator-files.js';
 
-/** `secure init -datacenter`. */
+/** `secure init` without `-shared`. */
 export async function initDatacenters(context: CommandContext): Promise<number> {
   const { host, flags, say } = context;
-  const datacenters = readDatacenters(flags);
+  const datacenters = flags.all().has('datacenter') ? readDatacenters(flags) : ['dc1'];
   const listed = flags.all().has('services') ? readServices(flags) : undefined;
   const primary = readPrimary(flags);
   const life = readLife(context);
@@ -41,12 +42,19 @@ export async function initDatacenters(context: CommandContext): Promise<number> 
   }
   await writeNewFiles(host, newFilesOf(chosen, servers));
   sayFiles(say, chosen, servers);
+  sayExpiry(say, servers);
   if (former !== undefined && former.file.primary_datacenter === undefined) {
     const command = `konsul secure federate -primary=${primary} ${former.path}`;
     say(`${former.path} names no federation yet. To create one in ${primary}, run: ${command}`);
   }
   sayTokens(say, servers);
   return 0;
+}
+
+function sayExpiry(say: CommandContext['say'], [first]: readonly SecurityFile[]): void {
+  if (first === undefined) return;
+  const day = new Date(new X509Certificate(first.certificate).validTo).toISOString().slice(0, 10);
+  say(`The CA in each server file expires on ${day}. Before then, run: konsul secure renew FILE`);
 }
 
 function sayTokens(say: CommandContext['say'], servers: readonly SecurityFile[]): void {

@@ -44,7 +44,7 @@ export const secureMove: CliCommand = {
       refuse('-days, -services and -no-dns are for the first step; -finish writes no new files');
     const { file: former } = openFile(host, path);
     if (former.format !== 1 || former.role !== 'server') {
-      refuse(`${path} is not the servers' file of "konsul secure init" without -datacenter`);
+      refuse(`${path} is not the servers' file of "konsul secure init -shared"`);
     }
     const status = await statusOf(client);
     const datacenters = [...new Set([status.Datacenter, ...status.Members])].sort();

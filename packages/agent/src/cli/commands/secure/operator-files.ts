@@ -1,4 +1,4 @@
-// The files in the operator's folder, by the names that `secure init -datacenter` gives them.
+// The files in the operator's folder, by the names that `secure init` gives them.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { Days } from '../../../certificates/agent-certificates.js';
 import { inspectSecurityFile } from '../../../config/security-file.js';
