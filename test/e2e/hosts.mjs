@@ -104,7 +104,7 @@ async function checkAgent({ own, peer, second, idle, late }, entry, directory) {
   const words = [
     ...[KONSUL, 'agent', '-server', '-bootstrap-expect=1', '-node=host', `-data-dir=${directory}`],
     '-client=0.0.0.0',
-    ...(peer ? [] : ['-bind={{ GetInterfaceIP "lo" }}']),
+    peer ? '-insecure' : '-bind={{ GetInterfaceIP "lo" }}',
     ...(idle ? ['-hcl', 'addresses { http = "{{ GetInterfaceIP `docker0` }}" }'] : []),
   ];
   const ask = async (servers, from = peer ? [] : entry) =>

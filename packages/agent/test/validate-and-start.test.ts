@@ -11,7 +11,7 @@ import { VirtualTime } from '../src/testing/virtual-time.js';
 import { documentWith, leavesOf } from './secrets/planted-settings.js';
 
 const ADDRESS = '10.1.2.3';
-const SERVER = { server: true, bootstrap_expect: 1 };
+const SERVER = { server: true, bootstrap_expect: 1, insecure: true };
 const CLIENT = { server: false };
 
 /**

@@ -45,6 +45,7 @@ export async function checkEntrypoint(image, work) {
       CONSUL_CLIENT_INTERFACE: 'eth0',
       CONSUL_LOCAL_CONFIG: '{"datacenter": "west", "leave_on_terminate": true}',
       CONSUL_UID: '4242',
+      KONSUL_INSECURE: 'true',
     },
   };
   const first = new Container(image, options);

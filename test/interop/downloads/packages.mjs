@@ -10,7 +10,8 @@ import { DebianMachine } from './debian-machine.mjs';
 import { downloadOf, guideCommand, unpackedDeb, VERSION } from './files.mjs';
 
 const CONFIGURATION = '/etc/konsul.d/konsul.hcl';
-const ROLE = 'server = true\nbootstrap_expect = 1\nclient_addr = "0.0.0.0"\nui = true\n';
+const ROLE =
+  'server = true\ninsecure = true\nbootstrap_expect = 1\nclient_addr = "0.0.0.0"\nui = true\n';
 const NUMBERS = VERSION.split('-')[0];
 
 /** The contents of a package of another version, whose configuration differs from the release's. */

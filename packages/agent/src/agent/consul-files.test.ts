@@ -3,9 +3,16 @@ import { FakeConfigHost } from '../config/testing/fake-config-host.js';
 import { isAgentError } from '../errors.js';
 import { loadAgentConfig } from './load-agent-config.js';
 
+/** A machine that starts Consul's servers without TLS, as the guide to moving prepares it. */
+function hostWith(files: Record<string, string>): FakeConfigHost {
+  const host = new FakeConfigHost(files);
+  host.variables['KONSUL_INSECURE'] = 'true';
+  return host;
+}
+
 /** The warnings that an agent gives for a file, or the reason why it does not start. */
 async function said(path: string, text: string): Promise<readonly string[]> {
-  const host = new FakeConfigHost({ [path]: text });
+  const host = hostWith({ [path]: text });
   try {
     const { warnings } = await loadAgentConfig({ paths: ['/etc/consul.d/'] }, { host });
     return warnings.map((line) => line.replace(`${path}: `, ''));
@@ -60,7 +67,7 @@ test('a server with the old keys from before the acl block starts with access co
     server = true   bootstrap = true   bootstrap_expect = 1   data_dir = "/srv/state"
     acl_datacenter = "east"   datacenter = "east"   acl_default_policy = "deny"
     acl { enabled = false }`;
-  const host = new FakeConfigHost({ '/etc/consul.d/a.hcl': text });
+  const host = hostWith({ '/etc/consul.d/a.hcl': text });
   const config = await loadAgentConfig({ paths: ['/etc/consul.d/'] }, { host });
   expect(config).toMatchObject({
     primaryDatacenter: 'east',

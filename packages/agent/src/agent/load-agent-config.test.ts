@@ -29,7 +29,9 @@ beforeAll(async () => {
   });
 });
 
-const hcl = (text: string): ConfigSources => ({ hcl: [`data_dir = "/d"\n${text}`] });
+const hcl = (text: string): ConfigSources => ({
+  hcl: [`data_dir = "/d" insecure = true\n${text}`],
+});
 
 const load = (sources: ConfigSources): Promise<AgentConfig> => loadAgentConfig(sources, { host });
 
@@ -107,7 +109,7 @@ describe('configuration files that start Consul', () => {
   test('may be empty, and may have numbers and booleans in quotes', async () => {
     Object.assign(host.files, {
       '/conf/empty.json': '\n',
-      '/conf/set.json': '{"data_dir": "/d", "server": "true", "ports": {"http": "8080"}}',
+      '/conf/set.json': '{"data_dir": "/d", "server": "true", "insecure": "true", "ports": {"http": "8080"}}',
     });
     const config = await load({ paths: ['/conf'] });
     expect([config.isServer, config.ports.http]).toEqual([true, 8080]);
@@ -253,9 +255,6 @@ describe('configuration files that start Consul', () => {
     expect(await warningsOf('server = true global_data { witness = true }')).toEqual([]);
     expect(await warningsOf('server = true service { name = "consul" }')).toEqual([
       'service "consul": is left out, because servers register it themselves',
-    ]);
-    expect(await warningsOf('acl_default_policy = "deny"')).toEqual([
-      'acl.default_policy: has no effect here, because acl.enabled is not true',
     ]);
   });
 });

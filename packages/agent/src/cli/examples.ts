@@ -15,7 +15,7 @@ export const examples: readonly string[] = [
   'konsul acl token read -self',
   'konsul acl token delete -accessor-id=6a1253d2',
   'konsul agent -dev',
-  'konsul agent -server -bootstrap-expect=3 -data-dir=data -retry-join=10.0.0.2',
+  'konsul agent -server -bootstrap-expect=3 -data-dir=data -security-file=konsul-dc1-server.json -bind=10.0.0.1 -retry-join=10.0.0.2',
   'konsul agent -config-dir=/etc/konsul.d',
   'konsul backup create dc1.snap',
   'konsul backup restore dc1.snap',

@@ -599,7 +599,7 @@ describe('other commands', () => {
 
   test('validate reports a correct configuration, or its errors', async () => {
     const host = new FakeHost();
-    host.files['good.hcl'] = 'data_dir = "/d" server = true';
+    host.files['good.hcl'] = 'data_dir = "/d" server = true bind_addr = "127.0.0.1"';
     host.files['bad.json'] = '{"data_dir":"/d","sever":true}';
     expect(await host.run('validate', 'good.hcl')).toMatchObject({
       code: 0,

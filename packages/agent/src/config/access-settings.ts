@@ -9,7 +9,7 @@ export const aclFields = {
   ],
   defaultPolicy: [
     'text',
-    'Applies to requests that no rule covers. `allow` never grants the permissions to read or manage access control itself.',
+    'Applies to requests that no rule covers. `allow` never grants the permissions to read or manage access control itself. It must be given if `enabled` is true, and `deny` needs `enabled` to be given.',
     { default: 'allow', words: ['allow', 'deny'] },
   ],
   downPolicy: [

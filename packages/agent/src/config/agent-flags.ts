@@ -19,7 +19,7 @@ function flags(
   return rows.map(([name, key, help]) => ({ name, kind, key, help }));
 }
 
-/** Every flag that stands for a key. The spelling is Consul's. */
+/** Every flag that stands for a key. The spelling is Consul's, where Consul has the flag. */
 export const agentFlags: readonly AgentFlag[] = [
   ...flags('boolean', [
     ['auto-reload-config', 'auto_reload_config', 'Reload when files of the configuration change.'],
@@ -40,6 +40,11 @@ export const agentFlags: readonly AgentFlag[] = [
       'enable-script-checks',
       'enable_script_checks',
       'Allow script checks from files and from the API.',
+    ],
+    [
+      'insecure',
+      'insecure',
+      'Let a server start beyond loopback although anybody who reaches it can copy all data. Prefer -security-file.',
     ],
     ['log-json', 'log_json', 'Log one JSON object per line.'],
     ['non-voting-server', 'non_voting_server', 'Older spelling of -read-replica.'],
@@ -100,6 +105,11 @@ export const agentFlags: readonly AgentFlag[] = [
     ],
     ['retry-interval', 'retry_interval', 'Longest pause between attempts of -retry-join.'],
     ['retry-interval-wan', 'retry_interval_wan', 'Longest pause between WAN join attempts.'],
+    [
+      'security-file',
+      'security_file',
+      'File from "konsul secure init", which turns on TLS, gossip encryption and access control.',
+    ],
     ['segment', 'segment', 'Segment of a client.'],
     ['serf-lan-bind', 'serf_lan', 'Address for LAN gossip.'],
     ['serf-wan-bind', 'serf_wan', 'Address for WAN gossip.'],

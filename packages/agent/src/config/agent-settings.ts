@@ -25,6 +25,11 @@ export const identityFields = {
     'Run as a server, which holds the replicated state and takes part in Raft. The key may also be a block with WAN settings.',
     { key: 'server' },
   ],
+  isInsecure: [
+    'flag',
+    'Lets a server start although its `bind_addr` is not a loopback address and it does not [verify its callers](../guides/security.md#servers-must-verify-their-callers). It turns no check off. The environment variable `KONSUL_INSECURE=true` does the same.',
+    { key: 'insecure', isReloaded: true },
+  ],
   awaitImport: [
     'flag',
     "A datacenter that this server bootstraps answers calls about data with 503 and SERVFAIL, until Consul's snapshot is imported. It has no effect on a datacenter that exists.",

@@ -15,6 +15,8 @@ export interface HostAddress {
 /** The functions of the machine that are needed to read a configuration. Tests replace them. */
 export interface ConfigHost {
   hostname(): string;
+  /** An environment variable of this process. */
+  variable?(name: string): string | undefined;
   /** Addresses of the interfaces. Loopback and those without a carrier are included only on request. */
   addresses(options?: {
     readonly hasLoopback: boolean;
@@ -66,6 +68,7 @@ export function defaultInterfaceOf(routes: string): string | undefined {
 /** The functions of the real machine. */
 export const nodeConfigHost: ConfigHost = {
   hostname,
+  variable: (name) => process.env[name],
   addresses: (options) =>
     machineAddresses(options).filter(({ isLoopback }) => options?.hasLoopback || !isLoopback),
   defaultInterface() {

@@ -198,10 +198,6 @@ function checkAcl({ acl }: AgentSettings, findings: Findings): void {
     const text = `must not be one of ${RESERVED_SECRETS.join(', ')}, which nobody can sign in with`;
     findings.problem('acl', 'acl.tokens.initial_management', text);
   }
-  if (acl.isEnabled === undefined && acl.defaultPolicy === 'deny') {
-    const text = 'has no effect here, because acl.enabled is not true';
-    findings.warning('acl', 'acl.default_policy', text);
-  }
 }
 
 function checkAudit({ audit }: AgentSettings, findings: Findings): void {

@@ -44,13 +44,20 @@ export interface LoadConfigOptions {
 }
 
 /** Finds errors in a resolved configuration. */
-export type ConfigRule = (config: AgentConfig, findings: Findings) => void;
+export type ConfigRule = (config: AgentConfig, findings: Findings, inputs: ConfigInputs) => void;
+
+/** The inputs from which a configuration was resolved. */
+export interface ConfigInputs {
+  readonly host: ConfigHost;
+  /** The settings of each file and flag, without the defaults. */
+  readonly fragments: readonly ReadFragment['fragment'][];
+}
 
 /**
  * Reads files and flags into one checked configuration.
  *
  * @throws AgentError `INVALID_CONFIG` with one line for each error, which names the file or flag, the
- * key and the bound.
+ * key and the bound. Indented lines continue the error above them.
  */
 export async function loadConfig(
   sources: ConfigSources,
@@ -71,7 +78,7 @@ export async function loadConfig(
   const settings = mergeFragments(hasCallers ? behindLoadBalancer(defaults) : defaults, fragments);
   const names = await lookUpNames(settings, host);
   const config = resolveConfig(settings, { host, names, findings, security });
-  for (const rule of options.rules ?? []) rule(config, findings);
+  for (const rule of options.rules ?? []) rule(config, findings, { host, fragments });
   // If a file or flag is invalid by itself, report only those errors. Otherwise report the errors
   // of the merged settings, such as contradictions.
   const reported = problems.length > 0 ? problems : findings.problems;

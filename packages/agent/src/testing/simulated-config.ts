@@ -14,6 +14,7 @@ export function loadSimulatedConfig(plan: FederationPlan, place: AgentPlace): Pr
     node_name = "${name}"
     datacenter = "${datacenter}"
     data_dir = "/data"
+    insecure = true
     bind_addr = "${address}"
     client_addr = "${address}"
     retry_join = ${JSON.stringify(serverAddresses(plan, [datacenter]))}

@@ -18,7 +18,7 @@ test('a backup that a token asks for has all keys, also through a client agent',
   const client = await start({
     isClient: true,
     joins: server,
-    hcl: 'acl { enabled = true }',
+    hcl: 'acl { enabled = true, default_policy = "allow" }',
   });
   const headers = { 'X-Consul-Token': 'root', connection: 'close' };
   for (let at = 0; at < 12; at += 1) {

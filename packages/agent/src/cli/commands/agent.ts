@@ -25,7 +25,7 @@ const sourceFlags: readonly FlagSpec[] = [
 /** `agent`. Source: Consul's command of that name. */
 export const agentCommand: CliCommand = {
   usage: '[options]',
-  help: 'Runs an agent until it is told to stop.',
+  help: 'Runs an agent until it is told to stop. To try Konsul, use -dev. For a datacenter of three servers, first run "konsul secure init" once, on one machine. Copy the server file that it writes to every server. Start each with -server, -bootstrap-expect=3, -data-dir, -security-file, its own address in -bind, and the others in -retry-join. Client agents get the client file.',
   flags: [
     ...sourceFlags,
     ...agentFlags.map(({ name, kind, help }) => ({ name, kind: flagKind(kind), help })),

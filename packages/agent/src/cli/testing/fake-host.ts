@@ -123,6 +123,7 @@ export class FakeHost implements CliHost {
 
   configHost: CliHost['configHost'] = {
     hostname: () => 'host-1',
+    variable: (name) => this.env[name],
     addresses: () => [{ interfaceName: 'eth0', address: '10.1.2.3', isIpv6: false }],
     readText: (path) => {
       const text = this.files[path];

@@ -10,12 +10,16 @@ export class FakeConfigHost implements ConfigHost {
   readonly open: Set<string> = new Set();
   /** Addresses by host name. */
   readonly names: Record<string, readonly string[]> = {};
+  /** Environment variables. */
+  readonly variables: Record<string, string> = {};
 
   constructor(files: Readonly<Record<string, string>> = {}) {
     Object.assign(this.files, files);
   }
 
   hostname = (): string => 'host-1';
+
+  variable = (name: string): string | undefined => this.variables[name];
 
   addresses: ConfigHost['addresses'] = () => [
     { interfaceName: 'eth0', address: '10.1.2.3', isIpv6: false },

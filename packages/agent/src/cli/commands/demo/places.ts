@@ -116,7 +116,8 @@ export function agentArguments(
   const { topology, places } = site;
   const { address, ports } = places(node);
   const servers = poolOf(node, topology).filter(({ isServer }) => isServer);
-  const role = node.isServer ? ['-server', `-bootstrap-expect=${servers.length}`] : [];
+  // The demo has no certificates, and `-address` may name an address beyond loopback.
+  const role = node.isServer ? ['-server', '-insecure', `-bootstrap-expect=${servers.length}`] : [];
   const others = servers.filter((server) => server !== node);
   const joins = others.map((server) => {
     const peer = places(server);

@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { problemsInDirectory } from '../../../agent/check-consul-directory.js';
-import { loadAgentConfig } from '../../../agent/load-agent-config.js';
+import { CONTENT_RULES } from '../../../agent/load-agent-config.js';
 import type { AgentConfig } from '../../../config/agent-config.js';
 import type { ConfigHost } from '../../../config/config-host.js';
+import { type ConfigRule, loadConfig } from '../../../config/load-config.js';
+import { findOpenAccess, type OpenAccess } from '../../../config/open-access.js';
 import { isAgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
 import { readFormat } from '../../config-format.js';
@@ -37,25 +39,38 @@ export async function checkFiles(context: CommandContext): Promise<FileCheck> {
 async function checkConfig(context: CommandContext, given: string | undefined): Promise<FileCheck> {
   const { flags, host, positionals: paths } = context;
   const format = readFormat(flags.text('config-format'));
+  // These refusals must not end the check, which also finds the obstacles in a valid configuration.
+  const open: Obstacle[] = [];
+  const noteOpenAccess: ConfigRule = (config, _findings, inputs) => {
+    open.push(...findOpenAccess(config, inputs).map(openAccessObstacle));
+  };
   try {
     const agentFlags = new Map(given === undefined ? [] : [['data-dir', [given]]]);
     const sources = { paths, flags: agentFlags, ...(format === undefined ? {} : { format }) };
-    const options = { host: host.configHost, preparesDataDirectory: false };
-    const config = await loadAgentConfig(sources, options);
+    const rules = [...CONTENT_RULES, noteOpenAccess];
+    const options = { host: host.configHost, preparesDataDirectory: false, rules };
+    const config = await loadConfig(sources, options);
     const directory = given === UNKNOWN_DIRECTORY ? undefined : (given ?? config.consulDirectory);
     const found =
       directory === undefined
         ? [uncheckedNote(config)]
         : problemsInDirectory(directory, config, host.configHost).map(asProblem);
     const server = rightsOf(config, storedTokens(directory, host.configHost));
-    return { obstacles: [...found, ...config.warnings.map(asNote)], server };
+    return { obstacles: [...open, ...found, ...config.warnings.map(asNote)], server };
   } catch (error) {
     if (!isAgentError(error, 'INVALID_CONFIG')) throw error;
     if (given === undefined && /data_dir.* must be given/.test(error.detail)) {
       return await checkConfig(context, UNKNOWN_DIRECTORY);
     }
-    return { obstacles: error.detail.split('\n').map(asProblem) };
+    return { obstacles: [...error.detail.split('\n').map(asProblem), ...open] };
   }
+}
+
+/** Consul's cluster is running, so the way for a new one does not apply. */
+function openAccessObstacle({ key, cause, whenRunning }: OpenAccess): Obstacle {
+  return asProblem(
+    `${key}: ${cause}. Konsul refuses to start with that. Before the move, ${whenRunning}`,
+  );
 }
 
 function uncheckedNote({ dataDirectory = '' }: AgentConfig): Obstacle {

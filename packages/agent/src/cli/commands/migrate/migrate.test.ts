@@ -169,6 +169,7 @@ test('the check reads all datacenters, and prints their order with the primary f
   });
   host.files['c.hcl'] =
     'server = true, datacenter = "west", acl { enabled = true, default_policy = "deny", tokens { agent = "agents" } }';
+  host.env['KONSUL_INSECURE'] = 'true';
   const { stdout } = await host.run('migrate', 'check', '-format=json', 'c.hcl');
   expect(JSON.parse(stdout)).toMatchObject({
     Order: ['west', 'east', 'north'],
