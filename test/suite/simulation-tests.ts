@@ -25,7 +25,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/cures/{federations,joins,lost-servers,mirrors,names,registrations,restarts,restored-copy,restored-source,roots,services,sidecars}.test.ts',
   'packages/agent/test/federation/*write*.test.ts',
   'packages/agent/test/federation/global-{conditions,logins,rights}.test.ts',
-  'packages/agent/test/federation/{explain-lost-primary,former-servers,kv-export,mirror-advice,unheard-server}.test.ts',
+  'packages/agent/test/federation/{explain-lost-primary,former-servers,kv-export,mirror-advice,removed-tokens,unheard-server}.test.ts',
   'packages/agent/test/life-cycle/{isolated-restore,outages,promoted-copy,rebuilt-datacenter,runbook}.test.ts',
   'packages/agent/test/rollouts/{hard-cases,inner-state,prefixes,rules,thirteen}.test.ts',
   'packages/agent/test/sim/skipped-upgrade.test.ts',

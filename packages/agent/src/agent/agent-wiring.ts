@@ -176,6 +176,7 @@ function datacenterRulesOf(
   const { reach } = server.use(reachServer);
   return createDatacenterRules({
     datacenter: config.datacenter,
+    primaryDatacenter: config.primaryDatacenter,
     role,
     authorizer,
     router,

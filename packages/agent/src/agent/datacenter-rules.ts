@@ -22,6 +22,8 @@ import { createReuseRules } from './reuse-rules.js';
 
 export interface DatacenterRuleParts {
   readonly datacenter: string;
+  /** The datacenter that the configuration names as the primary. */
+  readonly primaryDatacenter?: string | undefined;
   readonly role: Pick<ServerRole, 'state'>;
   readonly authorizer: Authorizer;
   readonly router: FederationRouter;

@@ -8,3 +8,15 @@ export const membersHook: Hook<(state: State) => readonly string[]> = defineHook
 export function membersOf(state: State): readonly string[] {
   return state.hooks.only(membersHook)?.(state) ?? [];
 }
+
+/** Names the datacenters that were removed from the federation, and tells whether this one was. */
+export const removalsHook: Hook<(state: State) => Removals> = defineHook('removals');
+
+export interface Removals {
+  readonly others: readonly string[];
+  readonly isSelfRemoved: boolean;
+}
+
+export function removalsOf(state: State): Removals {
+  return state.hooks.only(removalsHook)?.(state) ?? { others: [], isSelfRemoved: false };
+}

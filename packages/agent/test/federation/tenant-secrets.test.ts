@@ -186,7 +186,7 @@ test('a tenant gets no secret of the hub, and no word of the others', async () =
   expect(hidden.filter((text) => heard.includes(text ?? ''))).toEqual([]);
 });
 
-test('overviews keep the token from a datacenter outside the federation', async () => {
+test('no request takes a token to a datacenter outside the federation', async () => {
   const heardBy = spyOnTls();
   const root = await createRoot();
   const [home, near, far] = await Promise.all([
@@ -224,9 +224,26 @@ test('overviews keep the token from a datacenter outside the federation', async 
   await new Caller(client, SecretID).ok('GET operator/usage?global');
   expect(heardBy('near')).not.toContain(SecretID);
 
-  await run('kv get -datacenter=near a');
-  expect(heardBy('near')).toContain(SecretID);
-  expect(heardBy('far')).not.toContain(SecretID);
+  // Nor does a request that names the datacenter or fails over to it, or a lookup.
+  const Service = { Service: 'vault', Failover: { Datacenters: ['near', 'far'] } };
+  await home.caller.ok('POST query', { Name: 'vault', Token: SecretID, Service });
+  await new Caller(client, SecretID).ask('GET query/vault/execute');
+  for (const name of ['near', 'far']) {
+    for (const path of ['kv/a', 'acl/token/self']) {
+      const { status, text } = await new Caller(client, SecretID).ask(`GET ${path}?dc=${name}`);
+      expect([status, text.split(cure).length - 1], text).toEqual([403, 1]);
+    }
+    expect(await lookUp(client, `vault.service.${name}.consul`)).toBe('ESERVFAIL');
+    for (const secret of [SecretID, home.token, home.file.dns_token])
+      expect(heardBy(name)).not.toContain(secret);
+  }
+  expect(await run(`keyring -install=${NEW_KEY}`)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('the federation: far, near.'),
+  });
+  expect(heardBy('near')).not.toContain(NEW_KEY);
+  await new Caller(client, far.token).ok('PUT kv/a?dc=far', 'by its own token');
+
   expect(await run(cure)).toMatchObject({ code: 0 });
   expect((await run('datacenter list')).stdout).toMatch(/^far +unknown +refused/m);
   expect(heardBy('far')).toContain(SecretID);

@@ -17,7 +17,7 @@ export interface Area {
   readonly RelayTo?: readonly string[];
   /** The peer is a tenant, which this datacenter does not trust. Absent means false. */
   readonly Tenant?: boolean;
-  /** Overviews send the caller's token over this area, also outside of the federation. Absent means false. */
+  /** Requests and overviews take this datacenter's tokens over this area, also outside of the federation. Absent means false. */
   readonly TokenInOverviews?: boolean;
 }
 

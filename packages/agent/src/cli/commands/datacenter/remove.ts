@@ -32,6 +32,7 @@ export const datacenterRemove: CliCommand = {
       ...(status.Home === name ? planOfHome(status, status.Primary) : []),
       ...failoverLines(status, name),
       `Its links stay, and so do its copies of the global tokens, the trust domain of services and the key of the WAN pool. If it keeps running, unlink it and replace the secrets.`,
+      `Requests for ${name} stop carrying the federation's tokens, unless its area has -token-in-overviews. If ${name} relays calls between members, it still sees their tokens, so link those members another way.`,
       `If it is retired, files that name ${name} as the primary must name ${status.Primary} instead (primary_datacenter, "konsul secure federate"). With such a file, a new ${name} would create a second federation.`,
     ];
     if (!(await isConfirmed(context, plan))) return 2;

@@ -1,5 +1,5 @@
 import { defineFeature, type Feature } from '../../feature.js';
-import { membersHook } from '../../federation-members.js';
+import { membersHook, removalsHook } from '../../federation-members.js';
 import { aclReplication } from './acl-replication.js';
 import { dateSetAsideCommand, federationCommand, forgetSetAsideCommand } from './commands.js';
 import {
@@ -61,7 +61,13 @@ export const federation: Feature = defineFeature({
     federationWriteBack,
   ],
   globalKinds: [executionMark],
-  hooks: [membersHook.handle((state) => roleOf(state).record?.members ?? [])],
+  hooks: [
+    membersHook.handle((state) => roleOf(state).record?.members ?? []),
+    removalsHook.handle((state) => {
+      const { record, removal } = roleOf(state);
+      return { others: record?.gone ?? [], isSelfRemoved: removal !== undefined };
+    }),
+  ],
   routes: federationRoutes,
   server: federationServer,
 });

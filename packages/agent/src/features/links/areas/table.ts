@@ -10,7 +10,7 @@ import { ignoredWatches } from '../../../store/watch-set.js';
 export interface AreaTrust {
   /** The peer is a tenant: it is linked with this datacenter, which does not trust it. */
   readonly isTenant?: boolean | undefined;
-  /** Overviews send the caller's token over this area, also outside of the federation. */
+  /** Calls take this datacenter's tokens over this area, also outside of the federation. */
   readonly hasTokenInOverviews?: boolean | undefined;
 }
 

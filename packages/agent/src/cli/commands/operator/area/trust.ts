@@ -11,7 +11,7 @@ export const trustFlags: readonly FlagSpec[] = booleanFlags({
   tenant:
     'The other datacenter is a tenant: it gets no secret of this one, and learns of no other datacenter.',
   'token-in-overviews':
-    "Overviews, such as the web pages and datacenter list, send the caller's token over this area, also outside of the federation.",
+    "Trusts the other datacenter, and all behind it, with the tokens of this one, although they are outside the federation. Requests and overviews, such as the web pages and datacenter list, then carry the caller's token there.",
 });
 
 /** The fields for {@link trustFlags}; undefined for a flag that is not given. */

@@ -82,6 +82,7 @@ async function readDuringReplay(area: AreaTrust, options: ReadOptions) {
 
 describe('a call that waits for a restarted server to read its areas', () => {
   const tenant = { isTenant: true };
+  const trusted = { hasTokenInOverviews: true };
   const named = { namedDatacenter: 'a' };
 
   test.each([
@@ -90,7 +91,9 @@ describe('a call that waits for a restarted server to read its areas', () => {
     ['is a lookup at a tenant', tenant, { token: 'global' }, ['answered', '']],
     ['is an overview', {}, { token: 'global', isOverview: true }, ['LEFT_OUT']],
     ['has a local token', {}, { token: 'local', ...named }, ['answered', '']],
-    ['names an ordinary peer', {}, { token: 'global', ...named }, ['answered', 'global']],
+    ['names an ordinary peer', {}, { token: 'global', ...named }, ['answered', '<hidden>']],
+    ['has a token of that peer', {}, { token: 'foreign', ...named }, ['answered', 'foreign']],
+    ['names a trusted peer', trusted, { token: 'global', ...named }, ['answered', 'global']],
   ])('is judged by them if it %s', async (_, area, options, expected) => {
     expect(await readDuringReplay(area, options)).toEqual(expected);
   });
@@ -121,4 +124,28 @@ test('a gossip key stays here if the peer of an area does not say whether it is 
   });
   await expect(answer).rejects.toThrow('no answer');
   expect(sent).toEqual([[statusLeader.name, '']]);
+});
+
+test('a follower that lags keeps a token that it has yet to learn of', async () => {
+  const holder = new StateHolder(stateSchema);
+  createArea(holder, 'home', 'a', {});
+  let hasCaughtUp = false;
+  const rule = new ExitRule({
+    datacenter: 'home',
+    state: () => holder.state,
+    relays,
+    authorizer: { ...openAuthorizer, mayBeOwn: () => hasCaughtUp },
+    router: { datacenters: () => [] },
+    endpoints: new Map(),
+    clock: new VirtualClock(),
+    async isCurrent() {
+      hasCaughtUp = true;
+      return true;
+    },
+  });
+  const call = Call.ofRequest(statusLeader as Endpoint, {}, { datacenter: 'a', token: 'new' });
+  const answer = rule.send(call, async ({ options }) => {
+    throw new RequestError('DATACENTER_UNREACHABLE', `got ${options.token}`);
+  });
+  await expect(answer).rejects.toThrow('got <hidden>');
 });

@@ -1,24 +1,25 @@
 import { Buffer } from 'node:buffer';
-import type { FederationRouter } from '@konsul/federation-router';
 import { type Clock, timeoutSignal } from '@konsul/runtime/internal';
 import type { Answer } from '../../../../request/answer.js';
 import type { Authorizer } from '../../../../request/authorizer.js';
 import { Call } from '../../../../request/call.js';
 import type { Endpoint } from '../../../../request/endpoint.js';
 import { hasReason, RequestError } from '../../../../request/request-error.js';
-import type { State } from '../../../../store/state.js';
 import { membersOf } from '../../../federation-members.js';
 import { type AreaTrust, areaWith } from '../../areas/table.js';
 import { isTenant, tenantCannotFederate } from '../../areas/trust.js';
 import type { Recheck } from '../../reach/server/far-calls.js';
-import type { Relays } from '../../reach/server/relays.js';
+import {
+  leftOutText,
+  TokenTrust,
+  type TokenTrustOptions,
+  type UntrustedRoute,
+  withheldText,
+} from './token-trust.js';
 
-export interface ExitRuleOptions {
+export interface ExitRuleOptions extends TokenTrustOptions {
   readonly datacenter: string;
-  readonly state: () => State;
   readonly authorizer: Authorizer;
-  readonly router: Pick<FederationRouter, 'datacenters'>;
-  readonly relays: Relays;
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   readonly clock: Clock;
   /** Whether the state has every write that was acknowledged so far. */
@@ -31,6 +32,11 @@ export type SendFar = (call: Call, recheck?: Recheck) => Promise<Answer>;
 const KEYRING_ENDPOINT = 'Keyring.Operate';
 /** It needs no token, and is closed to tenants, so its answer shows whether the caller is one. */
 const OPEN_ENDPOINT = 'Status.Leader';
+/**
+ * Leaves in place of a token that must stay. No token has this secret, so the call is refused, where
+ * one without a token would get an empty list. A datacenter without access control answers it.
+ */
+const WITHHELD_TOKEN = '<hidden>';
 /** The pages wait only a little longer for a part of their answer. */
 const HUB_TIMEOUT_MS = 2000;
 
@@ -40,9 +46,11 @@ const HUB_TIMEOUT_MS = 2000;
  */
 export class ExitRule {
   readonly #options: ExitRuleOptions;
+  readonly #trust: TokenTrust;
 
   constructor(options: ExitRuleOptions) {
     this.#options = options;
+    this.#trust = new TokenTrust(options);
   }
 
   /** Passes a call to `send` in the form in which it may leave. Rejects if it must stay. */
@@ -59,7 +67,7 @@ export class ExitRule {
       }
       // The state may have changed meanwhile.
       if (isTenant(this.#options.state(), datacenter)) return this.#toTenant(call, send);
-      const lasting = this.#overviewGap(call);
+      const lasting = this.#overviewGap(call) ?? this.#keyGap(call);
       if (lasting !== undefined) throw this.#leftOut(datacenter, lasting, 'LEFT_OUT');
       return this.#toPeer(call, send);
     });
@@ -100,16 +108,39 @@ export class ExitRule {
   }
 
   #toPeer(call: Call, send: SendFar): Promise<Answer> {
-    const { state } = this.#options;
-    const { datacenter } = call.options;
+    const { authorizer, isCurrent } = this.#options;
+    const isUnknown =
+      this.#routeWithoutTokens(call) !== undefined &&
+      authorizer.mayBeOwn?.(call.options.token) === false;
+    // A follower that lags would take a new token of this datacenter for one of the other. Without a
+    // leader it cannot tell, and the call goes on, since nobody can make a token then.
+    return isUnknown ? isCurrent().then(() => this.#pass(call, send)) : this.#pass(call, send);
+  }
+
+  #pass(call: Call, send: SendFar): Promise<Answer> {
     const token = this.#tokenAbroad(call);
     // A restarted server holds calls while it replays its log, so it learns of areas and tokens later.
     const isOutdated = (): boolean =>
-      isTenant(state(), datacenter) ||
-      this.#overviewGap(call) !== undefined ||
+      isTenant(this.#options.state(), call.options.datacenter) ||
+      (this.#overviewGap(call) ?? this.#keyGap(call)) !== undefined ||
       this.#tokenAbroad(call) !== token;
     const recheck: Recheck = () => (isOutdated() ? this.send(call, send) : undefined);
-    return send(call.with({ token, node: '' }), recheck);
+    const leaving = call.with({ token, node: '' });
+    const route = token === WITHHELD_TOKEN ? this.#routeWithoutTokens(call) : undefined;
+    if (route === undefined) return send(leaving, recheck);
+    const advice = withheldText(route);
+    // Reads of access control name tokens by their secrets.
+    if (
+      call.endpoint.name.startsWith('ACL.') &&
+      Buffer.from(call.body).includes(call.options.token)
+    )
+      return Promise.reject(new RequestError('DENIED', `Permission denied: ${advice}`));
+    return send(leaving, recheck).catch((error: unknown) => {
+      const isDenied = error instanceof RequestError && error.code === 'DENIED';
+      throw isDenied && !error.detail.includes(advice)
+        ? error.withDetail(`${error.detail}; ${advice}`)
+        : error;
+    });
   }
 
   /** Says why an overview must not take its token through a relay, which would see it. */
@@ -117,7 +148,8 @@ export class ExitRule {
     const { datacenter } = call.options;
     if (relay === datacenter || !isGuardedOverview(call)) return undefined;
     const path = this.#options.relays.pathsTo(datacenter).find(([first]) => first === relay);
-    return path && this.#gapOf(path);
+    const route = path && this.#trust.untrustedRoute(path);
+    return route && leftOutText(route);
   }
 
   /**
@@ -163,41 +195,37 @@ export class ExitRule {
     }
   }
 
-  #tokenAbroad({ options: { token } }: Call): string {
-    return this.#options.authorizer.tokenAbroad?.(token) ?? token;
+  #tokenAbroad(call: Call): string {
+    const { authorizer } = this.#options;
+    const { token } = call.options;
+    const leaving = authorizer.tokenAbroad?.(token) ?? token;
+    if (leaving === '' || this.#routeWithoutTokens(call) === undefined) return leaving;
+    return authorizer.mayBeOwn?.(token) === true ? WITHHELD_TOKEN : leaving;
+  }
+
+  /**
+   * The route of a call that must not carry a token of this datacenter. A relayed call was judged
+   * where it began. The federation's own calls keep their token, or nobody could federate.
+   */
+  #routeWithoutTokens({ endpoint, options }: Call): UntrustedRoute | undefined {
+    const { token, datacenter, route = [] } = options;
+    if (token === '' || route.length > 0 || endpoint.name.startsWith('Federation.'))
+      return undefined;
+    return this.#trust.routeWithoutTokens(datacenter);
   }
 
   #overviewGap(call: Call): string | undefined {
     if (!isGuardedOverview(call)) return undefined;
-    const { datacenter } = call.options;
-    const isLinked =
-      this.#options.router.datacenters().some((one) => one.datacenter === datacenter) ||
-      this.#areaWith(datacenter);
-    // A call tries a direct link first, whichever route is the best.
-    const gaps = (isLinked ? [[datacenter]] : this.#options.relays.pathsTo(datacenter)).map(
-      (path) => this.#gapOf(path),
-    );
-    return gaps.includes(undefined) ? undefined : gaps[0];
+    const route = this.#trust.untrustedRouteTo(call.options.datacenter);
+    return route && leftOutText(route);
   }
 
-  /** Says why an overview does not send its token along a path, which ends with its target. */
-  #gapOf(path: readonly string[]): string | undefined {
-    const [first = ''] = path;
-    const area = this.#areaWith(first);
-    if (area?.hasTokenInOverviews === true) return undefined;
-    const members = membersOf(this.#options.state());
-    const isInWanPool = this.#options.relays.isInWanPool(first);
-    const outsider = [...path]
-      .reverse()
-      .find((name) => !members.includes(name) && !(name === first && isInWanPool));
-    if (outsider === undefined) return undefined;
-    const target = path.at(-1);
-    const subject = outsider === target ? 'it' : `its relay "${outsider}"`;
-    const cure =
-      area === undefined
-        ? 'ask it by name'
-        : `to include it: konsul operator area update -peer-datacenter=${first} -token-in-overviews (if you do not trust "${first}", use -tenant instead)`;
-    return `"${target}" is left out: ${subject} is outside the federation, so overviews send it no token; ${cure}`;
+  /** A gossip key stays with its token: the other datacenter would refuse the change, and still know the key. */
+  #keyGap(call: Call): string | undefined {
+    if (call.endpoint.name !== KEYRING_ENDPOINT) return undefined;
+    if (this.#options.authorizer.mayBeOwn?.(call.options.token) !== true) return undefined;
+    const route = this.#routeWithoutTokens(call);
+    return route && leftOutText(route);
   }
 
   #areaWith(datacenter: string): AreaTrust | undefined {
