@@ -242,6 +242,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'ConnectCA.ConfigurationSet': operatorWrite,
   'ConnectCA.Found': open,
   'ConnectCA.Sign': refused('service:write')({ name: 'x' }),
+  'ConnectCA.SignForMember': open,
   'ConnectCA.SignIntermediate': operatorWrite,
   'ConnectCA.SignWithRoot': open,
   'Coordinate.Datacenters': open,

@@ -1,4 +1,5 @@
 import type { ServerParts } from '../cluster/server-module.js';
+import { bootstrapDeletion } from '../features/access/acl/server/bootstrap-deletion.js';
 import { changeFollower } from '../features/access/acl/server/token-changes/change-follower.js';
 import { updateOrder } from '../features/access/acl/server/update-order.js';
 import { mirrorServer } from '../features/data/mirrors/server/mirror-server.js';
@@ -21,6 +22,8 @@ export function callRulesOf(use: ServerParts['use']): readonly CallRule[] {
     // First, so that a tenant without a grant learns nothing from the refusals of the others.
     use(tenantServer).callRule,
     use(tenantShares).callRule,
+    // Before the federation's rule, which sends the changed write to the primary.
+    use(bootstrapDeletion).callRule,
     use(dataLossServer).callRule,
     use(importWait).callRule,
     use(changeFollower).callRule,

@@ -141,7 +141,7 @@ export const aclTokenFields = {
   ],
   replication: [
     'text',
-    'Used when this datacenter joins the federation of the primary one; needs `acl:write` there, and `operator:write` for certificates of services.',
+    'Used when this datacenter joins the federation of the primary one; needs `acl:write` there.',
     { rule: 'secret', isReloaded: true },
   ],
   configFileServiceRegistration: [

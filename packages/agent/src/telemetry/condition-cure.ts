@@ -1,4 +1,4 @@
-import type { ConditionKind } from './condition-kinds.js';
+import type { ConditionKind } from './condition-kind.js';
 
 /** Begins the part of a condition's evidence that counts the items which a federation has set aside. */
 export const SET_ASIDE = 'items set aside:';

@@ -6,12 +6,8 @@ import {
   type OccasionalLog,
 } from '@konsul/runtime/internal';
 import { cureOf } from './condition-cure.js';
-import {
-  type Condition,
-  type ConditionKind,
-  type ConditionName,
-  conditionKinds,
-} from './condition-kinds.js';
+import type { ConditionKind } from './condition-kind.js';
+import { type Condition, type ConditionName, conditionKinds } from './condition-kinds.js';
 
 /** Further failures of a kind are left out until they are raised again and there is room. */
 const KIND_COUNT_MAX = 100;

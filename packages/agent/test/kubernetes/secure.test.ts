@@ -44,6 +44,29 @@ test('the setup keeps keys and valid tokens, and replaces a deleted token by a n
   expect([code, stderr]).toEqual([1, expect.stringContaining('is missing; restore it')]);
 });
 
+test('the setup says where a valid token belongs, and goes on once the servers know its token', async () => {
+  const { start, call } = await kubernetesWorld();
+  const SecretID = '77777777-0000-4000-8000-000000000002';
+  const given = start(`secure kubernetes -token=${SecretID} -token-for=dns`);
+  await expect.poll(() => given.pausesMs.length).toBeGreaterThan(0);
+  await call('PUT acl/token', { SecretID, Policies: [{ Name: 'global-management' }] });
+  const { code, stdout } = await given.ended;
+  expect(code).toBe(0);
+  expect(stdout).toContain('If the bootstrap token was deleted, give -token a valid');
+  expect(stdout).not.toContain(SecretID);
+});
+
+test('the setup names the Secret whose bootstrap token the servers do not know', async () => {
+  const { kubernetes, start, call } = await kubernetesWorld();
+  const running = start('secure kubernetes -token-for=dns');
+  await expect.poll(() => running.pausesMs.length).toBeGreaterThan(0);
+  const SecretID = atob(kubernetes.get('secrets', 'konsul-first-token')?.data['token'] ?? '');
+  await call('PUT acl/token', { SecretID, Policies: [{ Name: 'global-management' }] });
+  expect((await running.ended).stdout).toContain(
+    'write a valid management token to management_token in the Secret konsul-server-security',
+  );
+});
+
 test('the setup protects the Secrets of an earlier release from Argo CD, and no others', async () => {
   const { kubernetes, start } = await kubernetesWorld();
   await start('secure kubernetes').ended;

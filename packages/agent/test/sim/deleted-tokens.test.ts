@@ -75,6 +75,18 @@ async function atSite(
   await scenario.federation.run(() => play(siteOf(scenario)), 3_600_000);
 }
 
+test('the deletion of a bootstrap token overtakes bulk data, and so does its undo', async () => {
+  await atSite({ clientCount: 1 }, async ({ dc1, makeToken, remove, fillLink, ...site }) => {
+    const token = await makeToken(READER, { Description: 'Initial Management Token' });
+    await fillLink(4);
+    await remove(token);
+    await site.expectSoon(token.SecretID, 403);
+    await dc1.ok(`PUT global/undo/acl-token/${token.AccessorID}`);
+    await site.expectSoon(token.SecretID, 200);
+    expect(await site.isBehind()).toBe(true);
+  });
+});
+
 test('a rotation behind 10 MB takes effect at every agent, also for the replication token', async () => {
   await atSite({ serverCount: 3, clientCount: 1 }, async (site) => {
     const { dc2, federation, makeToken, remove, statuses, all, expectSoon } = site;

@@ -74,11 +74,17 @@ export const secureKubernetes: CliCommand = {
       http: (request) => host.http({ ...request, tls: { ...request.tls, caPem: rootsOf(file) } }),
     });
     const setup = { client, secrets, token: flags.text('token') ?? token ?? '' };
-    for (const part of parts) await patiently(context, () => ensureToken(setup, part));
-    if (syncNode) await patiently(context, () => ensureSyncNode(setup, syncNode));
+    const manage = (step: () => Promise<void>): Promise<void> =>
+      patiently(context, () =>
+        step().catch((error: unknown) => {
+          throw withTokenAdvice(error, context, secrets);
+        }),
+      );
+    for (const part of parts) await manage(() => ensureToken(setup, part));
+    if (syncNode) await manage(() => ensureSyncNode(setup, syncNode));
     const kubernetes = flags.text('logins-at');
     if (kubernetes !== undefined) {
-      await patiently(context, () => ensureAuthMethod(setup, kubernetes));
+      await manage(() => ensureAuthMethod(setup, kubernetes));
       say('==> Wrote the auth method kubernetes');
     }
     say(`The Secrets in the namespace ${namespace} are complete`);
@@ -178,6 +184,27 @@ function securityFileIn(
 
 function rootsOf({ roots }: SecurityFile): string {
   return roots.map((pem) => `${pem.trim()}\n`).join('');
+}
+
+/**
+ * Adds the fix to the error for a token that the servers do not know. The step is still repeated,
+ * since servers that restart with a new security file create its token.
+ */
+function withTokenAdvice(
+  error: unknown,
+  { flags }: CommandContext,
+  secrets: KubernetesSecrets,
+): unknown {
+  if (!(error instanceof AgentError) || !error.detail.includes('403 (ACL not found)')) return error;
+  const place = flags.isOn('external-servers')
+    ? `the key "token" of the Secret ${secrets.fullName('first-token')}`
+    : `management_token in the Secret ${secrets.fullName('server-security')}`;
+  const fix =
+    flags.text('token') === undefined
+      ? `write a valid management token to ${place}`
+      : 'give -token a valid management token';
+  const detail = `${error.detail}. If the bootstrap token was deleted, ${fix}, and run the setup again`;
+  return new AgentError(error.code, detail, { cause: error });
 }
 
 /** Repeats a step while Kubernetes or the servers fail: both start together with this command. */

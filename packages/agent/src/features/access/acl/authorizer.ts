@@ -8,6 +8,7 @@ import { otherPrimary, roleOf } from '../../global/federation/table.js';
 import { bearerOf, permissionsFrom } from './bearer-permissions.js';
 import { anonymousToken } from './built-in.js';
 import { hasAllLinks, rulesIndexOf, rulesOfToken, watchRulesOf } from './caller-rules.js';
+import { isDeletedBootstrap } from './deleted-bootstrap.js';
 import { tokensOf } from './lookup.js';
 import { type AclToken, isExpired } from './model.js';
 import { bootstrapTable, policyTable } from './table.js';
@@ -139,7 +140,8 @@ function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
   }
   const secret = secretId === '' ? anonymousToken.secretId : secretId;
   const token = wholeToken(options, secret);
-  if (token !== undefined && !isExpired(token, options.wallMs())) return token;
+  if (token !== undefined && !isExpired(token, options.wallMs()) && !isDeletedBootstrap(token))
+    return token;
   // Callers without a token keep the rules that exist, since `nobody` would drop denials, too.
   if (secret === anonymousToken.secretId) return tokensOf(state).bySecret(secret) ?? nobody;
   if (token === undefined && isAwaitingTokens(state, options.datacenter)) throw notReady(options);

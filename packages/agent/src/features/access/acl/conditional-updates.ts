@@ -5,6 +5,7 @@ import { count, messageCodec, nested } from '../../../store/message.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
 import type { GlobalRule, GlobalWriteEndpoint } from '../../global-rule.js';
 import { writer } from './access-rules.js';
+import { unlessDeleted } from './deleted-bootstrap.js';
 import { policiesIn, rolesIn, tokensIn } from './lookup.js';
 import type { AclPolicy, AclRole, AclToken, PolicyDefinition, RoleDefinition } from './model.js';
 import type { TokenUpdate } from './token-commands.js';
@@ -82,5 +83,5 @@ export const roleCas: CasEndpoint<RoleDefinition, AclRole> = conditional(
 export const tokenCas: CasEndpoint<TokenUpdate, AclToken> = conditional(
   'ACL.TokenCas',
   tokenUpdate,
-  (transaction, { token }) => tokensIn(transaction).byAccessor(token.accessorId),
+  (transaction, { token }) => unlessDeleted(tokensIn(transaction).byAccessor(token.accessorId)),
 );

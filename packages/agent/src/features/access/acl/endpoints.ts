@@ -1,12 +1,13 @@
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
-import { type Filtered, filterMap } from '../../../store/filtered.js';
+import { type Filtered, filteredOut, filterMap } from '../../../store/filtered.js';
 import { listCodec, messageCodec, text } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { anybody, reader, tokenReader } from './access-rules.js';
 import { type BootstrapResult, bootstrapResultCodec } from './bootstrap-commands.js';
+import { isDeletedBootstrap, unlessDeleted } from './deleted-bootstrap.js';
 import { hiddenTarget, type LinkKind } from './hidden-links.js';
 import { policiesOf, rolesOf, tokensOf } from './lookup.js';
 import type { AclLink, AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';
@@ -126,16 +127,20 @@ export const tokenList: ReadEndpoint<AclQuery, readonly AclToken[], Filtered<Acl
   response: tokensCodec,
   read(state, _request, watch) {
     const tokens = listValues(state, tokenTable, watch).value;
-    const value = filterMap(tokens, namesOf(state, watch).token);
+    const naming = namesOf(state, watch);
+    const value = filterMap(tokens, (one) =>
+      isDeletedBootstrap(one) ? filteredOut : naming.token(one),
+    );
     return { index: tablesIndex(state, tokenTable, roleTable, policyTable), value };
   },
 };
 
 function oneToken(
   state: State,
-  found: AclToken | undefined,
+  row: AclToken | undefined,
   watch: WatchSet,
 ): { readonly index: number; readonly value: readonly AclToken[] } {
+  const found = unlessDeleted(row);
   const naming = namesOf(state, watch);
   const index = tablesIndex(state, tokenTable, roleTable, policyTable);
   return { index, value: found === undefined ? [] : [naming.token(found)] };

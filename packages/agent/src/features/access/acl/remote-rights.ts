@@ -6,6 +6,7 @@ import { isTenant } from '../../links/areas/trust.js';
 import { anybody } from './access-rules.js';
 import { nobody } from './authorizer.js';
 import { rulesIndexOf, ruleTextsOf, watchRulesOf } from './caller-rules.js';
+import { unlessDeleted } from './deleted-bootstrap.js';
 import { tokensOf } from './lookup.js';
 import { tokenTable } from './table.js';
 
@@ -56,7 +57,7 @@ export const remoteRights: ReadEndpoint<RemoteRightsRequest, readonly Datacenter
   ),
   read(state, { secretId, own, datacenters }, watch) {
     const tokens = tokensOf(state, watch);
-    const here = tokens.bySecret(secretId || nobody.secretId) ?? nobody;
+    const here = unlessDeleted(tokens.bySecret(secretId || nobody.secretId)) ?? nobody;
     const abroad = here.isLocal ? (tokens.bySecret(nobody.secretId) ?? nobody) : here;
     for (const token of new Set([here, abroad])) watchRulesOf(state, token, watch);
     const value: (DatacenterRights & { datacenters: string[] })[] = [];

@@ -7,6 +7,7 @@ import { whileOn } from './access-rules.js';
 import { nobody } from './authorizer.js';
 import { anonymousToken } from './built-in.js';
 import { ruleTextsOf } from './caller-rules.js';
+import { unlessDeleted } from './deleted-bootstrap.js';
 import { tokensOf } from './lookup.js';
 import { policyTable, roleTable, tokenTable } from './table.js';
 
@@ -49,7 +50,7 @@ export const tokenRights: ReadEndpoint<TokenRightsRequest, readonly TokenRights[
     listValues(state, policyTable, watch);
     listValues(state, roleTable, watch);
     const secret = secretId === '' ? anonymousToken.secretId : secretId;
-    const held = tokensOf(state, watch).bySecret(secret);
+    const held = unlessDeleted(tokensOf(state, watch).bySecret(secret));
     const found = held ?? (secret === anonymousToken.secretId ? nobody : undefined);
     const index = tablesIndex(state, tokenTable, roleTable, policyTable);
     if (found === undefined) return { index, value: [] };

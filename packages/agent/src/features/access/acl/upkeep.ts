@@ -11,6 +11,9 @@ import { policiesOf, tokensOf } from './lookup.js';
 import { isExpired, type TokenDefinition } from './model.js';
 import { tokenTable } from './table.js';
 
+/** The description with which a leader creates the configured bootstrap token. */
+export const INITIAL_DESCRIPTION = 'Initial Management Token';
+
 /** The initial management token, whose secret the configuration names. */
 export function initialToken(
   secretId: string,
@@ -20,7 +23,7 @@ export function initialToken(
     ...emptyToken,
     ...ids,
     secretId,
-    description: 'Initial Management Token',
+    description: INITIAL_DESCRIPTION,
     policies: [{ id: managementPolicy.id, name: '' }],
   };
 }

@@ -1,9 +1,11 @@
 import { outcomeCodec } from '../../../kit/plain-codecs.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import type { State } from '../../../store/state.js';
 import { globalEndpoint } from '../../global/federation/requests/global-endpoint.js';
 import type { GlobalWriteEndpoint } from '../../global-rule.js';
 import { tokenCreator, writer } from './access-rules.js';
+import { isDeletedBootstrap } from './deleted-bootstrap.js';
 import {
   newTokenRule,
   policyDeletionRule,
@@ -16,6 +18,7 @@ import {
 } from './global-rules.js';
 import { localLinkProblem } from './hidden-links.js';
 import { importPolicy, importRole, importToken } from './import-commands.js';
+import { tokensOf } from './lookup.js';
 import type {
   AclPolicy,
   AclRole,
@@ -43,6 +46,14 @@ import {
 function rulesProblem({ rules }: PolicyDefinition): CommandFailure | undefined {
   const read = readRules(rules);
   return read.type === 'problem' ? commandFailure('INVALID', read.reason) : undefined;
+}
+
+/** Refuses an update that would bring a deleted bootstrap token back, as that of any deleted token. */
+function deletedProblem(state: State, wanted: TokenDefinition): CommandFailure | undefined {
+  const { accessorId } = wanted;
+  const isDeleted = isDeletedBootstrap(tokensOf(state).byAccessor(accessorId));
+  if (!isDeleted || isDeletedBootstrap(wanted)) return undefined;
+  return commandFailure('INVALID', `Cannot find token ${JSON.stringify(accessorId)}`);
 }
 
 const ofPolicy = {
@@ -103,7 +114,8 @@ const plainUpdate = globalEndpoint(updateToken, {
 export const tokenUpdate: GlobalWriteEndpoint<TokenUpdate, AclToken> = {
   ...plainUpdate,
   command: (update, facts, state) =>
-    (state && localLinkProblem(state, update.token)) ?? plainUpdate.command(update, facts, state),
+    (state && (deletedProblem(state, update.token) ?? localLinkProblem(state, update.token))) ??
+    plainUpdate.command(update, facts, state),
 };
 export const tokenImport: GlobalWriteEndpoint<TokenDefinition, AclToken> = globalEndpoint(
   importToken,

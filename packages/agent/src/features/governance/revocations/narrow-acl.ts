@@ -5,6 +5,7 @@ import { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
 import { nobody } from '../../access/acl/authorizer.js';
 import { ruleTextsOf } from '../../access/acl/caller-rules.js';
+import { deletedBootstrap, isDeletedBootstrap } from '../../access/acl/deleted-bootstrap.js';
 import type { AclGrants, AclToken } from '../../access/acl/model.js';
 import {
   policyDefinitionCodec,
@@ -61,7 +62,7 @@ export class AclNarrower {
   ): Generator<undefined, Replacement | undefined> {
     for (const { value, mustNarrow } of candidatesFor(present, reported)) {
       const after = withValue(this.#state, present.key, value);
-      const isTokenGone = present.kind === itemKinds.aclToken && value === undefined;
+      const isTokenGone = isDeletedToken(present.kind, value);
       const change = isTokenGone ? 'narrower' : yield* this.#compare(present, after);
       if (change === 'wider' || (mustNarrow && change === 'same')) continue;
       this.#state = after;
@@ -96,11 +97,19 @@ export class AclNarrower {
   }
 }
 
+/** Whether the value of an item is that of a deleted token. */
+function isDeletedToken(kind: Item['kind'], value: Uint8Array | undefined): boolean {
+  if (kind !== itemKinds.aclToken) return false;
+  return value === undefined || isDeletedBootstrap(demand(tokenDefinitionCodec.decode(value)));
+}
+
 /** The values to try in place of an item, in this order. Names stay, because they must be unique. */
 function candidatesFor(
   { kind, value }: PresentItem,
   reported: Uint8Array | undefined,
 ): readonly Candidate[] {
+  // Any change would end the mark, and with it the deletion.
+  if (isDeletedToken(kind, value)) return [];
   const deletion = [{ value: undefined, mustNarrow: false }];
   if (reported === undefined) return deletion;
   if (kind === itemKinds.aclPolicy) {
@@ -117,6 +126,9 @@ function candidatesFor(
   const other = demand(tokenDefinitionCodec.decode(reported));
   // The token was deleted, and another one was created with its accessor.
   if (other.secretId !== token.secretId) return deletion;
+  if (isDeletedBootstrap(other)) {
+    return [{ value: tokenDefinitionCodec.encode(deletedBootstrap(token)), mustNarrow: false }];
+  }
   const grants = { ...grantsOf(other), roles: other.roles };
   return withGrants(token, grants, (next) => tokenDefinitionCodec.encode(next));
 }

@@ -121,6 +121,18 @@ export const caSignIntermediate: ServerEndpoint<SigningRequest, string> = {
   isRepeatable: true,
 };
 
+/** Like {@link caSignIntermediate}, for a member of the federation that asks for its own. */
+export const caSignForMember: ServerEndpoint<RootSigningCall, string> = {
+  name: 'ConnectCA.SignForMember',
+  kind: 'server',
+  // The seals prove membership. A token would not do: the replication token may have been deleted.
+  rule: openRule,
+  request: rootSigningCallCodec,
+  response: textCodec,
+  isLeaderOnly: true,
+  isRepeatable: true,
+};
+
 /** Carries a request from the primary to the datacenter that holds the key of the root. */
 export const caSignWithRoot: ServerEndpoint<RootSigningCall, string> = {
   name: 'ConnectCA.SignWithRoot',

@@ -8,6 +8,7 @@ import {
   caFound,
   caRoots,
   caSign,
+  caSignForMember,
   caSignIntermediate,
   caSignWithRoot,
 } from './endpoints.js';
@@ -26,6 +27,7 @@ export const authority: Feature<AuthorityContext> = defineFeature({
     caConfigure,
     caFound,
     caSign,
+    caSignForMember,
     caSignIntermediate,
     caSignWithRoot,
     agentCertify,

@@ -45,7 +45,7 @@ export interface RootSigningRequest extends SigningRequest {
   readonly successorPem: string;
 }
 
-/** A {@link RootSigningRequest} on its way from the primary to the holder of the key. */
+/** A {@link RootSigningRequest} from a member to the primary, or from there to the key's holder. */
 export interface RootSigningCall extends RootSigningRequest {
   readonly from: string;
   /** Prove that `from` is a member of the federation, and has sent this request. */

@@ -2,6 +2,7 @@ import { type ByteString, foldCase, fromByteString, tableKey } from '../../../st
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { Table } from '../../../store/table.js';
 import type { TouchedKeys } from '../../../store/watch-set.js';
+import { unlessDeleted } from '../../access/acl/deleted-bootstrap.js';
 import { GLOBAL_TOKENS, policyTable, roleTable, tokenTable } from '../../access/acl/table.js';
 import { checkTable, serviceTable } from '../../data/catalog/table.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
@@ -174,7 +175,9 @@ function namedChange<Row extends { readonly id: string; readonly name: string }>
 /** Describes the change of a global token. Local ones come and go with every login. */
 function tokenChange(before: State, after: State, key: ByteString): Untimed | undefined {
   if (!key.startsWith(GLOBAL_TOKENS)) return undefined;
-  const [was, is] = [before, after].map((state) => treeOf(state, tokenTable).get(key));
+  const [was, is] = [before, after].map((state) =>
+    unlessDeleted(treeOf(state, tokenTable).get(key)),
+  );
   const token = is ?? was;
   if (token === undefined || was === is) return undefined;
   const name = token.description.slice(0, OUTPUT_LENGTH_MAX) || token.accessorId;

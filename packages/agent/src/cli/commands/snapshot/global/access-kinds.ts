@@ -1,3 +1,7 @@
+import {
+  isDeletedBootstrap,
+  unlessDeleted,
+} from '../../../../features/access/acl/deleted-bootstrap.js';
 import { freeName } from '../../../../features/access/acl/import-commands.js';
 import {
   type NamedLookup,
@@ -113,7 +117,8 @@ export const tokens: EntryKind = {
       roles: knownLinks(compared, ROLE, token.roles),
     });
     for (const { value: saved } of treeOf(compared.saved, tokenTable).entries(GLOBAL_TOKENS)) {
-      const stored = lookup.byAccessor(saved.accessorId);
+      if (isDeletedBootstrap(saved)) continue;
+      const stored = unlessDeleted(lookup.byAccessor(saved.accessorId));
       const present = stored && isExpired(stored, compared.nowMs) ? undefined : stored;
       const wanted = linked(saved);
       yield {
@@ -204,6 +209,8 @@ function tokenObstacle(
   }
   if (saved.authMethod !== '') return 'it came from a login; log in again';
   const holder = tokensOf(compared.present).bySecret(saved.secretId);
+  // A deleted bootstrap token has kept its row, which the import replaces.
+  if (holder?.accessorId === saved.accessorId) return undefined;
   return holder && `the token ${holder.accessorId} has its secret`;
 }
 

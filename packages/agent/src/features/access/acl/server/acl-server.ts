@@ -5,6 +5,7 @@ import { aclBootstrap } from '../endpoints.js';
 import { waitingChanges } from '../token-changes.js';
 import { bootstrap } from './acl-bootstrap.js';
 import { AclReconciler } from './acl-reconciler.js';
+import { configuredTokens } from './configured-tokens.js';
 import { changeFollower } from './token-changes/change-follower.js';
 import { changeSource } from './token-changes/change-source.js';
 
@@ -14,6 +15,7 @@ export function aclServer(server: ServerParts): ServerModule {
   const { config, disk, logger } = context;
   const log = globalLogOf(server);
   const reconciler = new AclReconciler({ ...context, ...log });
+  server.use(configuredTokens);
   const ends = [server.use(changeSource), server.use(changeFollower)];
   return {
     answers: [

@@ -14,7 +14,7 @@ test.each([
   [
     'the right that the servers lack',
     new ReplicatorError('UNREACHABLE', 'no answer', { cause: denied }),
-    'the other datacenter refuses: ACL not found; the token acl.tokens.replication of the servers here needs acl:write there',
+    'the other datacenter refuses: ACL not found; the token acl.tokens.replication of the servers here needs acl:write there: run "konsul acl set-agent-token replication TOKEN" at each server here, with such a token. With security files, also write it to their management_token',
   ],
   ['whatever else is wrong', new Error('no path'), 'no path'],
 ])('the reason for a failed join names %s', (_case, error, reason) => {

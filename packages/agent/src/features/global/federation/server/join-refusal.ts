@@ -25,7 +25,9 @@ function denialIn(error: unknown): string | undefined {
   const { cause } = error instanceof Error ? error : {};
   if (!(cause instanceof RequestError) || cause.code !== 'DENIED') return undefined;
   const token = 'the token acl.tokens.replication of the servers here needs acl:write there';
-  return `the other datacenter refuses: ${cause.detail}; ${token}`;
+  const fix =
+    'run "konsul acl set-agent-token replication TOKEN" at each server here, with such a token. With security files, also write it to their management_token';
+  return `the other datacenter refuses: ${cause.detail}; ${token}: ${fix}`;
 }
 
 /**

@@ -14,6 +14,7 @@ const INTERNAL_ENDPOINTS: ReadonlySet<string> = new Set([
   'ACL.TokenChanges',
   'ConnectCA.Found',
   'ConnectCA.Roots',
+  'ConnectCA.SignForMember',
   'ConnectCA.SignIntermediate',
   'ConnectCA.SignWithRoot',
   'Federation.Call',

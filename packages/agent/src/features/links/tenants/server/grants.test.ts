@@ -18,7 +18,8 @@ const CLOSED: Record<string, string> = {
   Clusters: 'Admit List',
   Conditions: 'List Refusing Report',
   ConfigEntry: 'Apply Delete Get List',
-  ConnectCA: 'ConfigurationGet ConfigurationSet Found Roots Sign SignIntermediate SignWithRoot',
+  ConnectCA:
+    'ConfigurationGet ConfigurationSet Found Roots Sign SignForMember SignIntermediate SignWithRoot',
   Coordinate: 'Datacenters ListNodes Node Update',
   Federation:
     'Act Call Execute ForgetSetAside Preview Revoke SetAside Status Trial Write WriteBack',

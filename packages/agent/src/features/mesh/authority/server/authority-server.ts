@@ -11,6 +11,7 @@ import {
   caConfigure,
   caFound,
   caSign,
+  caSignForMember,
   caSignIntermediate,
   caSignWithRoot,
 } from '../endpoints.js';
@@ -46,6 +47,9 @@ export function authorityServer(
       bind(caConfigure, (change, { may }) => authority.configure(change, may)),
       bind(caSign, (request) => authority.signing.sign(request)),
       bind(caSignIntermediate, (request) => authority.signIntermediate(request)),
+      bind(caSignForMember, (call) =>
+        authority.signIntermediate(authority.rootSigning.requestOfMember(call)),
+      ),
       bind(caSignWithRoot, (call) => authority.rootSigning.take(call)),
       bind(autoEncryptSign, (request) => authority.signing.signClient(request)),
       bind(agentCertify, (request) => certifyClient(server, request)),

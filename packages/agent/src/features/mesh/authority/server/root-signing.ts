@@ -1,9 +1,9 @@
 import { timeoutSignal } from '@konsul/runtime/internal';
 import { withLibrary } from '../../../../certificates/load-library.js';
-import { RequestError } from '../../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { otherPrimary, roleOf } from '../../../global/federation/table.js';
-import { caSignWithRoot } from '../endpoints.js';
+import { caSignForMember, caSignIntermediate, caSignWithRoot } from '../endpoints.js';
 import type { RootSigningCall, RootSigningRequest, SigningRequest } from '../messages.js';
 import { authoritySettings } from '../settings.js';
 import type { Root } from '../table.js';
@@ -78,14 +78,35 @@ export class RootSigning {
     return await this.#forward(holder, wanted).catch(() => undefined);
   }
 
+  /** Asks the primary for the signing certificate of this datacenter. */
+  async askPrimary(to: string, request: SigningRequest): Promise<string> {
+    const { config, requester } = this.#options;
+    const call = this.#sealed(to, { ...request, rootId: '', successorPem: '' });
+    try {
+      return await requester().serve(caSignForMember, call, { datacenter: to, token: '' });
+    } catch (error) {
+      if (!hasReason(error, 'UNSUPPORTED')) throw error;
+    }
+    // A primary of release 0.10 takes no seals.
+    const token = config.acl.tokens.replication ?? '';
+    return await requester().serve(caSignIntermediate, request, { datacenter: to, token });
+  }
+
+  /** @throws RequestError unless a member of the federation asks for its own signing certificate. */
+  requestOfMember(call: RootSigningCall): SigningRequest {
+    const { from, name, requestPem } = call;
+    this.#requireSeals(call);
+    if (!this.#members().includes(from)) throw notByMember();
+    if (name === from) return { name, requestPem };
+    const text = 'Permission denied: a member gets only its own signing certificate';
+    throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
+  }
+
   /** Answers a request that the primary has forwarded. */
   async take(call: RootSigningCall): Promise<string> {
     const { state, config } = this.#options;
-    const { from, seals } = call;
-    if (!isByMember(state(), { from, to: config.datacenter, subject: subjectOf(call) }, seals)) {
-      const text = 'Permission denied: the request comes from no member of the federation';
-      throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
-    }
+    const { from } = call;
+    this.#requireSeals(call);
     if (otherPrimary(state(), config.datacenter) !== from) {
       throw new RequestError('NOT_READY', `"${from}" is not known here as the primary datacenter`);
     }
@@ -96,12 +117,23 @@ export class RootSigning {
     return roleOf(this.#options.state()).record?.members ?? [];
   }
 
-  async #forward(to: string, wanted: RootSigningRequest): Promise<string> {
-    const { state, config, clock, requester } = this.#options;
+  #sealed(to: string, wanted: RootSigningRequest): RootSigningCall {
+    const { state, config } = this.#options;
     const from = config.datacenter;
     const seals = proveMember(state(), { from, to, subject: subjectOf(wanted) });
+    return { from, seals, ...wanted };
+  }
+
+  #requireSeals(call: RootSigningCall): void {
+    const { state, config } = this.#options;
+    const request = { from: call.from, to: config.datacenter, subject: subjectOf(call) };
+    if (!isByMember(state(), request, call.seals)) throw notByMember();
+  }
+
+  async #forward(to: string, wanted: RootSigningRequest): Promise<string> {
+    const { clock, requester } = this.#options;
     const options = { datacenter: to, token: '', signal: timeoutSignal(clock, ANSWER_MS_MAX) };
-    return await requester().serve(caSignWithRoot, { from, seals, ...wanted }, options);
+    return await requester().serve(caSignWithRoot, this.#sealed(to, wanted), options);
   }
 
   async #signHere(wanted: RootSigningRequest): Promise<string> {
@@ -118,6 +150,11 @@ export class RootSigning {
       return successorPem === '' ? signIntermediate(wanted, by) : signSuccessor(successorPem, by);
     });
   }
+}
+
+function notByMember(): RequestError {
+  const text = 'Permission denied: the request comes from no member of the federation';
+  return new RequestError('DENIED', text, { reason: 'BLOCKED' });
 }
 
 function lacksKey(): RequestError {

@@ -6,6 +6,7 @@ import type { CallRule } from '../../../../../request/call-rule.js';
 import { type State, treeOf } from '../../../../../store/state.js';
 import { aclReplication } from '../../../../global/federation/acl-replication.js';
 import { otherPrimary, roleOf } from '../../../../global/federation/table.js';
+import { unlessDeleted } from '../../deleted-bootstrap.js';
 import { tokenSelf } from '../../endpoints.js';
 import { tokenExpansion } from '../../expansion.js';
 import { tokensOf } from '../../lookup.js';
@@ -92,7 +93,7 @@ export class ChangeFollower implements ServerModule {
 
   knows(secretId: string): boolean {
     const view = this.viewFor(this.#parts.holder.state, secretId);
-    return tokensOf(view).bySecret(secretId) !== undefined;
+    return unlessDeleted(tokensOf(view).bySecret(secretId)) !== undefined;
   }
 
   async prepare(): Promise<void> {

@@ -11,6 +11,7 @@ import { isMalformed } from '../../../../../store/codec.js';
 import { type State, treeOf } from '../../../../../store/state.js';
 import { globalItemsOf } from '../../../../global/federation/global-items.js';
 import { type ItemVersion, roleOf, versionTable } from '../../../../global/federation/table.js';
+import { isDeletedBootstrap, unlessDeleted } from '../../deleted-bootstrap.js';
 import type { AclToken } from '../../model.js';
 import {
   GLOBAL_POLICIES,
@@ -66,7 +67,7 @@ export function* findChanges(
     if (key.startsWith(GLOBAL_POLICIES)) waiting.policies += 1;
     else if (key.startsWith(GLOBAL_ROLES)) waiting.roles += 1;
     else if (key.startsWith(GLOBAL_INTENTIONS)) waiting.intentions += 1;
-    else if (version.isDeleted) deleted.offer(version);
+    else if (version.isDeleted || isDeletedBootstrap(token)) deleted.offer(version);
     else if (token !== undefined) {
       written.offer(version);
       if (token.modifyIndex !== token.createIndex) waiting.tokens += 1;
@@ -76,7 +77,7 @@ export function* findChanges(
   const { items, isCut } = wantedItems(state, found, held);
   const [deletions, writes] = [deleted.take(asOf), written.take(asOf)];
   const headOf = (key: ByteString): TokenHead => {
-    const token = tokens.get(key);
+    const token = unlessDeleted(tokens.get(key));
     return { key, fingerprint: token === undefined ? '' : fingerprintOfToken(token) };
   };
   return {
