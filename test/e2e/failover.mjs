@@ -51,12 +51,12 @@ async function losePrimary(datacenters, round) {
   });
   const { Primary: successor } = await first.dc.client.get('operator/federation');
   const next = others.find(({ name }) => name === successor) ?? assert.fail(successor);
-  const durable = writers.acknowledged.filter(({ isDurable }) => isDurable).map(({ key }) => key);
+  const acknowledged = writers.acknowledged.map(({ key }) => key);
   const held = await keysOf(next, prefix);
   assert.deepEqual(
-    durable.filter((key) => !held.has(key)),
+    acknowledged.filter((key) => !held.has(key)),
     [],
-    'durable writes are lost',
+    'acknowledged writes are lost',
   );
   const late = writers.acknowledged.filter(
     ({ dc, endedAtMs }) => dc === primary && endedAtMs > first.endedAtMs,
@@ -75,22 +75,14 @@ async function losePrimary(datacenters, round) {
   const kept = await keysOf(next, prefix);
   const lost = writers.acknowledged.filter(({ key }) => !kept.has(key));
   assert.deepEqual(
-    lost.filter(({ isDurable }) => isDurable).map(({ key }) => key),
+    lost.map(({ key }) => key),
     [],
-    'durable writes are lost',
-  );
-  const listed = new Set(
-    (await primary.client.get('operator/federation/set-aside')).map(({ Key }) => Key),
-  );
-  assert.deepEqual(
-    lost.map(({ key }) => key).filter((key) => !listed.has(key)),
-    [],
-    'lost writes are not listed',
+    'acknowledged writes are lost',
   );
   const gapMs = first.endedAtMs - lostAtMs;
   const how = isCut ? 'cut off' : 'killed';
   console.log(
-    `${round}: ${primary.name} ${how}, ${successor} writes after ${seconds(gapMs)}; of ${writers.acknowledged.length} writes, ${lost.length} are lost and listed`,
+    `${round}: ${primary.name} ${how}, ${successor} writes after ${seconds(gapMs)}; all ${writers.acknowledged.length} acknowledged writes are kept`,
   );
   return { gapMs, successor };
 }
@@ -150,7 +142,7 @@ async function stayCalm(fleet, { minutes = '10' }) {
       ),
     );
   console.log(
-    `calm: dc1 stays the primary through ${count} lost leaders (epoch ${before.Epoch} to ${status.Epoch}); ${writers.acknowledged.length} writes are kept, ${writers.failedCount} failed; median ${took(false)} ms, durable ${took(true)} ms`,
+    `calm: dc1 stays the primary through ${count} lost leaders (epoch ${before.Epoch} to ${status.Epoch}); ${writers.acknowledged.length} writes are kept, ${writers.failedCount} failed; median ${took(false)} ms, and ${took(true)} ms with ?durable`,
   );
 }
 

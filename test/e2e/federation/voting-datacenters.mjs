@@ -63,7 +63,7 @@ export function cutOff(dc, others) {
   return () => change('-D');
 }
 
-/** Writes new global keys through each datacenter's client agent. Every second write is durable. */
+/** Writes new global keys through each datacenter's client agent. Every second one has `?durable`. */
 export class GlobalWriters {
   /** The acknowledged writes: `key`, `dc`, `isDurable`, `startedAtMs` and `endedAtMs`. */
   acknowledged = [];

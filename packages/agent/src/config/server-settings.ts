@@ -154,8 +154,8 @@ export const globalDataFields = {
   ],
   durableWrites: [
     'flag',
-    'Whether every global write is answered only once a majority of the datacenters holds it. In the primary it applies to the writes of all datacenters.',
-    { isReloaded: true },
+    'Whether every global write is answered only once a majority of the datacenters holds it. In the primary it applies to the writes of all datacenters. `false` has an effect only there.',
+    { default: null, otherwise: 'true while automatic failover is in effect', isReloaded: true },
   ],
   historyBytes: [
     'count',

@@ -12,6 +12,8 @@ declare module '../request/endpoint.js' {
   interface ReadEndpoint<Request, Response, Found> {
     /** Whether a request names global data. A consistent read of it asks the elected primary. */
     readsGlobal?(request: Request): boolean;
+    /** Whether that data is keys, for which a secondary also asks a primary that is not elected. */
+    readonly isOfKeys?: boolean;
   }
 
   interface WriteEndpoint<Request, Response> {

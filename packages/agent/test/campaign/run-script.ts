@@ -38,7 +38,7 @@ export interface RunOptions {
 
 /** Runs a script against whole simulated agents, and checks the promises of its workloads. */
 export async function runScript(script: Script, { onLine }: RunOptions = {}): Promise<RunResult> {
-  const { delayMs, isFallback, parts, isDiscovery, ...shape } = script.shape;
+  const { delayMs, isFallback, parts, isAsynchronous, isDiscovery, ...shape } = script.shape;
   const logged: Violation[] = [];
   const heapOf = setHeaps();
   const federation = await simulateOnPath({

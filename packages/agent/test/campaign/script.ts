@@ -39,6 +39,8 @@ export interface Shape extends FederationShape {
   readonly isFallback: boolean;
   /** One for each datacenter. Absent: there are three datacenters, and no elections. */
   readonly parts?: readonly Part[];
+  /** Whether the voters have `durable_writes = false`. */
+  readonly isAsynchronous?: true;
   /** Two datacenters with the services of `discovery/`, in place of workloads. */
   readonly isDiscovery?: true;
 }
@@ -72,8 +74,10 @@ export type Action =
 
 const PART = `(?:${PARTS.join('|')})`;
 const FURTHER_SHAPE = {
-  pattern: new RegExp(`^( fallback)?(?: elections=(${PART}(?:,${PART})*)|( discovery))?$`),
-  form: `[fallback] [elections=${PARTS.join(',')} | discovery]`,
+  pattern: new RegExp(
+    `^( fallback)?(?: elections=(${PART}(?:,${PART})*)( asynchronous)?|( discovery))?$`,
+  ),
+  form: `[fallback] [elections=${PARTS.join(',')} [asynchronous] | discovery]`,
 };
 const TRIGGER_LINE = /^(at \S+ for \S+) on (\S+)( .*)$/;
 const ACTION_LINE = /^at (\d+)ms for (\d+)ms ([\w-]+) (\S+)$/;
@@ -88,7 +92,8 @@ export function datacentersOf({
 
 export function formatScript({ seed, shape, steps }: Script): string {
   const { isFallback, parts } = shape;
-  const elections = parts === undefined ? '' : ` elections=${parts.join(',')}`;
+  const writes = shape.isAsynchronous ? ' asynchronous' : '';
+  const elections = parts === undefined ? '' : ` elections=${parts.join(',')}${writes}`;
   return [
     `${formatHead(seed, shape)}${isFallback ? ' fallback' : ''}${elections}${shape.isDiscovery ? ' discovery' : ''}`,
     ...steps.map(formatStep),
@@ -113,11 +118,12 @@ export function formatStep({ trigger, ...step }: Step): string {
 /** Reads the text of `formatScript`. Empty lines and lines that begin with `#` are ignored. */
 export function parseScript(text: string): Script {
   const { seed, further, lines, ...head } = parseHead(text, FURTHER_SHAPE);
-  const [, fallback, elections, discovery] = further;
+  const [, fallback, elections, asynchronous, discovery] = further;
   const shape: Shape = {
     ...head.shape,
     isFallback: fallback !== undefined,
     ...(elections && { parts: elections.split(',') as Part[] }),
+    ...(asynchronous && { isAsynchronous: true }),
     ...(discovery && { isDiscovery: true }),
   };
   return { seed, shape, steps: lines.flatMap((line) => parseStep(line, shape)) };

@@ -18,8 +18,8 @@ export const SHAPE_HELP = {
   elections: `
 The shape elections runs three to five datacenters that elect their primary
 (docs/guides/global-data.md#automatic-failover), some with witnesses, members without a vote or
-three servers. --workloads rights,logins chooses among its workloads. The shape also checks these
-promises:
+three servers. Half of the runs are asynchronous: their voters have durable_writes = false.
+--workloads rights,logins chooses among its workloads. The shape also checks these promises:
 
 - A majority holds a durable write. At each durable answer, the bytes that the disks have synced are
   searched for the write's key.

@@ -4,7 +4,7 @@ import { inFederation, kvOperation, type Scenario } from './simulated-calls.js';
 
 const VOTERS = {
   datacenters: ['dc1', 'dc2', 'dc3'],
-  config: () => 'global_data { automatic_failover = true }',
+  config: () => 'global_data { automatic_failover = true, durable_writes = false }',
 };
 
 /** Watches the keys below a prefix in dc2 until there are `last`. @returns each number seen. */

@@ -51,7 +51,7 @@ export const mistakes = [
   {
     name: 'a consistent read does not ask the primary',
     file: 'features/global/federation/server/global-data-rule.ts',
-    text: 'requests.confirmRead()',
+    text: 'requests.confirmRead(endpoint.isOfKeys)',
     replacement: 'Promise.resolve()',
     test: 'test/safety/federation-server.test.ts',
   },

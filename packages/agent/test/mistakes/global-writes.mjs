@@ -105,6 +105,27 @@ export const mistakes = [
     test: 'test/safety/global-writes.test.ts',
   },
   {
+    name: 'a write is not durable by default, although the primary is elected',
+    file: 'features/global/federation/server/primary-checks.ts',
+    text: 'durableWrites ?? hasElections(record)',
+    replacement: 'durableWrites ?? false',
+    test: 'test/safety/global-writes.test.ts',
+  },
+  {
+    name: "without elections, a secondary's consistent read of keys stays local",
+    file: 'features/global/federation/server/read-confirmer.ts',
+    text: '!needsPrimary && ',
+    replacement: '',
+    test: 'test/safety/global-writes.test.ts',
+  },
+  {
+    name: 'a former leader of the primary confirms a consistent read',
+    file: 'features/global/federation/server/primary-checks.ts',
+    text: 'await this.#options.confirmLeadership?.();',
+    replacement: '',
+    test: 'test/safety/global-writes.test.ts',
+  },
+  {
     name: 'a refused repetition hides a lost answer',
     file: 'request/repeated-writes.ts',
     text: 'if (!isLost(error)) ',

@@ -1,7 +1,7 @@
 import type * as api from '@konsul/client/api';
 import { describe, expect, test } from 'vitest';
 import { inFederation, kvOperation, WRITE_PATHS } from '../federation/simulated-calls.js';
-import { electedOf, VOTER, WITNESS, withElections } from './elected-federation.js';
+import { ASYNCHRONOUS_VOTER, electedOf, WITNESS, withElections } from './elected-federation.js';
 
 const datacenters = ['dc1', 'dc2', 'dc3'];
 
@@ -55,30 +55,33 @@ describe('a durable write', () => {
       },
     ));
 
-  test('is every deletion of a token and every denial, with automatic failover', () =>
-    withElections({}, async ({ dc1, dc2, cutOff, federation }) => {
-      const intention = (name: string): string =>
-        `connect/intentions/exact?source=web&destination=${name}`;
-      const entry = {
-        Kind: 'service-intentions',
-        Name: 'c',
-        Sources: [{ Name: '*', Action: 'deny' }],
-      };
-      const durability = async (line: string, body?: object) =>
-        (await dc2.ask(line, body)).headers['x-konsul-durable'];
-      expect(await durability(`PUT ${intention('a')}`, { Action: 'allow' })).toBeUndefined();
-      expect(await durability(`DELETE ${intention('a')}`)).toBe('true');
-      expect(await durability(`PUT ${intention('b')}`, { Action: 'deny' })).toBe('true');
-      expect(await durability('PUT config', entry)).toBe('true');
-      expect(await durability('PUT acl/policy', { Name: 'p' })).toBe('true');
+  test('is every deletion of a token and every denial, with automatic failover and durable_writes = false', () =>
+    withElections(
+      { config: () => ASYNCHRONOUS_VOTER },
+      async ({ dc1, dc2, cutOff, federation }) => {
+        const intention = (name: string): string =>
+          `connect/intentions/exact?source=web&destination=${name}`;
+        const entry = {
+          Kind: 'service-intentions',
+          Name: 'c',
+          Sources: [{ Name: '*', Action: 'deny' }],
+        };
+        const durability = async (line: string, body?: object) =>
+          (await dc2.ask(line, body)).headers['x-konsul-durable'];
+        expect(await durability(`PUT ${intention('a')}`, { Action: 'allow' })).toBeUndefined();
+        expect(await durability(`DELETE ${intention('a')}`)).toBe('true');
+        expect(await durability(`PUT ${intention('b')}`, { Action: 'deny' })).toBe('true');
+        expect(await durability('PUT config', entry)).toBe('true');
+        expect(await durability('PUT acl/policy', { Name: 'p' })).toBe('true');
 
-      const token = await dc1.ok<{ AccessorID: string; SecretID: string }>('PUT acl/token', {});
-      cutOff('dc1');
-      const deletion = dc1.ask(`DELETE acl/token/${token.AccessorID}`);
-      await federation.sleep(500);
-      expect((await dc1.as(token.SecretID).ask('GET acl/token/self')).status).toBe(403);
-      expect((await deletion).headers['x-konsul-error']).toBe('NOT_DURABLE');
-    }));
+        const token = await dc1.ok<{ AccessorID: string; SecretID: string }>('PUT acl/token', {});
+        cutOff('dc1');
+        const deletion = dc1.ask(`DELETE acl/token/${token.AccessorID}`);
+        await federation.sleep(500);
+        expect((await dc1.as(token.SecretID).ask('GET acl/token/self')).status).toBe(403);
+        expect((await deletion).headers['x-konsul-error']).toBe('NOT_DURABLE');
+      },
+    ));
 });
 
 test('the client’s option rejects unless the agent confirms that the write is durable', () =>
@@ -96,11 +99,11 @@ test('the client’s option rejects unless the agent confirms that the write is 
   }));
 
 test.each([
-  ['a voter', VOTER, ['dc2', 'dc3']],
+  ['a voter', ASYNCHRONOUS_VOTER, ['dc2', 'dc3']],
   ['the former primary', WITNESS, ['dc1']],
 ])('lost writes do not return over durable ones when %s wins the next election', (_, third, able) =>
   withElections(
-    { config: ({ datacenter }) => (datacenter === 'dc3' ? third : VOTER) },
+    { config: ({ datacenter }) => (datacenter === 'dc3' ? third : ASYNCHRONOUS_VOTER) },
     async ({ federation, dc1, at, crash, cutOff, primaryOf, until }) => {
       await dc1.ok('PUT kv/global/flag?durable', 'on');
       await dc1.ok('PUT kv/global/kept?durable', 'x');

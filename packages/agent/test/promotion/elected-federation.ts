@@ -4,6 +4,9 @@ import { DatacenterCalls, inFederation, type Scenario } from '../federation/simu
 import type { PathOptions } from '../support/write-paths.js';
 
 export const VOTER = 'global_data { automatic_failover = true }';
+/** A voter that acknowledges writes which a failover can lose. */
+export const ASYNCHRONOUS_VOTER =
+  'global_data { automatic_failover = true, durable_writes = false }';
 export const WITNESS = 'global_data { witness = true }';
 /** A voter that learns of another reports their link at once. The report needs this long to arrive. */
 const REPORT_MS = 200;

@@ -1,7 +1,13 @@
 import type * as api from '@konsul/client/api';
 import { describe, expect, test } from 'vitest';
 import type { DatacenterCalls } from '../federation/simulated-calls.js';
-import { type Elected, VOTER, WITNESS, withElections } from './elected-federation.js';
+import {
+  ASYNCHRONOUS_VOTER,
+  type Elected,
+  VOTER,
+  WITNESS,
+  withElections,
+} from './elected-federation.js';
 
 async function lock(datacenter: DatacenterCalls, key: string): Promise<boolean> {
   const { ID } = await datacenter.ok<{ ID: string }>('PUT session/create', {});
@@ -88,19 +94,22 @@ describe('a lock on a global key', () => {
 });
 
 test('a former primary that brings a revocation can restore the majority', () =>
-  withElections({}, async ({ federation, dc1, at, crash, cutOff, primaryOf, until }) => {
-    const token = await dc1.ok<api.AclToken>('PUT acl/token?durable', {});
-    const heal = cutOff('dc1');
-    await dc1.ask(`DELETE acl/token/${token.AccessorID}`);
-    const primary = at(await primaryOf('dc2', 'dc3'));
-    crash(primary.name === 'dc2' ? 'dc3' : 'dc2');
-    await primary.ok('PUT kv/global/a', 'unheld');
-    await federation.sleep(6_000);
-    heal();
-    await until(async () => (await dc1.key('global/a')) !== undefined);
-    await primary.ok('PUT kv/global/b?durable', 'x');
-    expect((await primary.as(token.SecretID).ask('GET acl/token/self')).status).toBe(403);
-  }));
+  withElections(
+    { config: () => ASYNCHRONOUS_VOTER },
+    async ({ federation, dc1, at, crash, cutOff, primaryOf, until }) => {
+      const token = await dc1.ok<api.AclToken>('PUT acl/token?durable', {});
+      const heal = cutOff('dc1');
+      await dc1.ask(`DELETE acl/token/${token.AccessorID}`);
+      const primary = at(await primaryOf('dc2', 'dc3'));
+      crash(primary.name === 'dc2' ? 'dc3' : 'dc2');
+      await primary.ok('PUT kv/global/a', 'unheld');
+      await federation.sleep(6_000);
+      heal();
+      await until(async () => (await dc1.key('global/a')) !== undefined);
+      await primary.ok('PUT kv/global/b?durable', 'x');
+      expect((await primary.as(token.SecretID).ask('GET acl/token/self')).status).toBe(403);
+    },
+  ));
 
 test('a primary that is cut off takes a rollout back, since it would not hear of an abort', () =>
   withElections({}, async ({ dc1, cutOff, until }) => {
@@ -112,7 +121,7 @@ test('a primary that is cut off takes a rollout back, since it would not hear of
   }));
 
 test('an undo and the abort of a rollout are durable, since they can deny a call', () =>
-  withElections({}, async ({ dc1, dc2 }) => {
+  withElections({ config: () => ASYNCHRONOUS_VOTER }, async ({ dc1, dc2 }) => {
     const durability = async (line: string) => {
       const { status, text, headers } = await dc2.ask(line);
       expect(status, text).toBe(200);
@@ -129,17 +138,20 @@ test('an undo and the abort of a rollout are durable, since they can deny a call
   }));
 
 test('set-aside items are written back durably on request', () =>
-  withElections({}, async ({ dc1, cutOff, primaryOf, status, until }) => {
-    const heal = cutOff('dc1');
-    await dc1.ok('PUT kv/global/lost', 'x');
-    await primaryOf('dc2', 'dc3');
-    heal();
-    await until(async () => (await status('dc1'))?.State === 'level');
-    const items = await dc1.ok<api.SetAsideItem[]>('GET operator/federation/set-aside');
-    const names = items.map(({ Index, Key }) => ({ Index, Key }));
-    const { text, headers } = await dc1.ask('PUT operator/federation/set-aside?durable', names);
-    expect([text, headers['x-konsul-durable']]).toEqual([
-      expect.stringContaining('written'),
-      'true',
-    ]);
-  }));
+  withElections(
+    { config: () => ASYNCHRONOUS_VOTER },
+    async ({ dc1, cutOff, primaryOf, status, until }) => {
+      const heal = cutOff('dc1');
+      await dc1.ok('PUT kv/global/lost', 'x');
+      await primaryOf('dc2', 'dc3');
+      heal();
+      await until(async () => (await status('dc1'))?.State === 'level');
+      const items = await dc1.ok<api.SetAsideItem[]>('GET operator/federation/set-aside');
+      const names = items.map(({ Index, Key }) => ({ Index, Key }));
+      const { text, headers } = await dc1.ask('PUT operator/federation/set-aside?durable', names);
+      expect([text, headers['x-konsul-durable']]).toEqual([
+        expect.stringContaining('written'),
+        'true',
+      ]);
+    },
+  ));

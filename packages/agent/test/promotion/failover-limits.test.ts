@@ -3,7 +3,6 @@ import type * as api from '@konsul/client/api';
 import { writeFileAtomically } from '@konsul/runtime';
 import type { VirtualDisk } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import { inFederation } from '../federation/simulated-calls.js';
 import { VOTER, WITNESS, withElections } from './elected-federation.js';
 
 const withWitness = {
@@ -55,14 +54,6 @@ test('consistent blocking queries that begin during a failover see the first wri
     await dc2.ok('PUT kv/global/a?durable', 'second');
     await federation.sleep(2000);
     expect(seen).toEqual(queries.map(() => 'second'));
-  }));
-
-test('without elections, a consistent read needs no other datacenter', () =>
-  inFederation({}, async ({ federation, dc1, dc2, inSync }) => {
-    await dc1.ok('PUT kv/global/a', 'x');
-    await inSync();
-    federation.world.crash('dc1-server1');
-    await dc2.ok('GET kv/global/a?consistent');
   }));
 
 test('a restore that would take the decisive vote is refused, unless it is forced', () =>

@@ -1,7 +1,14 @@
 import type * as api from '@konsul/client/api';
 import { describe, expect, test } from 'vitest';
 import { inFederation } from '../federation/simulated-calls.js';
-import { type Elected, electedOf, VOTER, WITNESS, withElections } from './elected-federation.js';
+import {
+  ASYNCHRONOUS_VOTER,
+  type Elected,
+  electedOf,
+  VOTER,
+  WITNESS,
+  withElections,
+} from './elected-federation.js';
 
 const promote = async ({ at, status }: Elected, name: string, without = 'silent') =>
   at(name).ask(
@@ -31,23 +38,26 @@ describe('automatic failover', () => {
   );
 
   test('closes a primary that is cut off before another opens, and lists its lost writes', () =>
-    withElections({}, async ({ dc1, cutOff, primaryOf, status, until }) => {
-      const heal = cutOff('dc1');
-      await dc1.ok('PUT kv/global/lost', 'x');
-      expect((await status('dc1'))?.Unheld).toMatchObject({
-        Items: expect.any(Number),
-        Lacking: ['dc2', 'dc3'],
-      });
-      await primaryOf('dc2', 'dc3');
-      expect(await status('dc1')).toMatchObject({ State: 'closed', Reason: 'no-majority' });
-      const refused = await dc1.ask('PUT kv/global/late', 'x');
-      expect(refused.headers['x-konsul-error']).toBe('NOT_READY');
-      expect(refused.text).toContain('majority of the voting datacenters');
-      heal();
-      await until(async () => (await status('dc1'))?.State === 'level');
-      const listed = await dc1.ok<api.SetAsideItem[]>('GET operator/federation/set-aside');
-      expect(listed.map(({ Key }) => Key)).toEqual(['global/lost']);
-    }));
+    withElections(
+      { config: () => ASYNCHRONOUS_VOTER },
+      async ({ dc1, cutOff, primaryOf, status, until }) => {
+        const heal = cutOff('dc1');
+        await dc1.ok('PUT kv/global/lost', 'x');
+        expect((await status('dc1'))?.Unheld).toMatchObject({
+          Items: expect.any(Number),
+          Lacking: ['dc2', 'dc3'],
+        });
+        await primaryOf('dc2', 'dc3');
+        expect(await status('dc1')).toMatchObject({ State: 'closed', Reason: 'no-majority' });
+        const refused = await dc1.ask('PUT kv/global/late', 'x');
+        expect(refused.headers['x-konsul-error']).toBe('NOT_READY');
+        expect(refused.text).toContain('majority of the voting datacenters');
+        heal();
+        await until(async () => (await status('dc1'))?.State === 'level');
+        const listed = await dc1.ok<api.SetAsideItem[]>('GET operator/federation/set-aside');
+        expect(listed.map(({ Key }) => Key)).toEqual(['global/lost']);
+      },
+    ));
 
   test('keeps the primary and its epoch through elections among its servers', () =>
     withElections(

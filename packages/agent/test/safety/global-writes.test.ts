@@ -45,12 +45,16 @@ const CALLER = { token: '', datacenter: 'dc1' };
 const DURABLE = { ...CALLER, isDurable: true };
 const UNKNOWN = { code: 'UNKNOWN_OUTCOME' };
 const NOT_READY = { code: 'NOT_READY' };
+const ASYNCHRONOUS: object = { durableWrites: false };
 const DONE = { refusal: '', run: 'r', index: 1 };
 
-/** The path of a global write at dc1's leader. `facts` stands for the replicator. */
+/**
+ * The path of a global write at dc1's leader. `facts` stands for the replicator. By default the leader
+ * has `durable_writes = false`, so that a write is durable only for the reason that a test gives.
+ */
 function leader(
   record: Partial<FederationRecord> = ELECTED,
-  { globalData = {}, executes = true } = {},
+  { globalData = ASYNCHRONOUS, executes = true } = {},
 ) {
   const holder = new Datacenter({});
   if (executes) holder.write(setMark);
@@ -66,12 +70,14 @@ function leader(
   };
   const context = holder.context({ globalData });
   const serve = vi.fn(async () => DONE);
+  const confirmLeadership = vi.fn(async () => {});
   const serving = new AbortController();
   const parts = {
     ...context,
     context,
     holder,
     serving,
+    confirmLeadership,
     datacenter: 'dc1',
     gates: [],
     isLeading: () => facts.isLeading,
@@ -107,6 +113,7 @@ function leader(
     serve,
     serving,
     whenDurable,
+    confirmLeadership,
     run,
     set,
   };
@@ -116,7 +123,7 @@ describe.each([
   ['that the primary executes', true],
   ['that is planned on a copy', false],
 ])('a write %s', (_, executes) => {
-  const start = (globalData = {}) => leader(ELECTED, { executes, globalData });
+  const start = (globalData = ASYNCHRONOUS) => leader(ELECTED, { executes, globalData });
 
   test('changes nothing without the lease', async () => {
     const { facts, store, set } = start();
@@ -140,7 +147,8 @@ describe.each([
   });
 
   test.each([
-    ['its caller', DURABLE, {}],
+    ['its caller', DURABLE, ASYNCHRONOUS],
+    ['automatic failover', CALLER, {}],
     ['the setting', CALLER, { durableWrites: true }],
   ])('stays in doubt without the majority that %s asks for', async (_, caller, settings) => {
     const { facts, whenDurable, set } = start(settings);
@@ -354,9 +362,35 @@ describe('a consistent read of global data', () => {
     await expect(run(sender.confirmRead())).rejects.toMatchObject(NOT_READY);
   });
 
+  test('without elections, asks the primary only from a secondary, and only for keys', async () => {
+    const primary = leader({}, { globalData: { durableWrites: true } });
+    primary.facts.isDurable = false;
+    await primary.run(primary.sender.confirmRead(true));
+    const { facts, sender, run } = leader({ primary: 'dc2' });
+    await run(sender.confirmRead(true));
+    facts.isHeld = false;
+    await run(sender.confirmRead(false));
+    await expect(run(sender.confirmRead(true))).rejects.toMatchObject(NOT_READY);
+  });
+
+  test('without elections, needs a confirmed leader of the primary, and no log entry', async () => {
+    const { holder, exchange, confirmLeadership } = leader({});
+    holder.write(keyWrite(KEY, '1'));
+    const claim = claimOf(holder.role.record!);
+    const action = { type: 'write', claim, id: 'x', operations: [] } as const;
+    const command = commandCodec.encode({ action, random: '2'.repeat(16), pool: [] });
+    const seals = sealsOf(command, [SECRET], { kind: 'write', from: 'dc2', to: 'dc1' });
+    const call = { from: 'dc2', command, seals, isRead: true };
+    const { appliedIndex, role } = holder;
+    expect(await exchange.take(call, '')).toEqual({ refusal: '', ...syncedVersionOf(role.line) });
+    expect(holder.appliedIndex).toBe(appliedIndex);
+    confirmLeadership.mockRejectedValue(new Error('deposed'));
+    await expect(exchange.take(call, '')).rejects.toThrow('deposed');
+  });
+
   test('shares no confirmation that began before it', async () => {
     const write = held<Delivery>();
-    const confirmer = new ReadConfirmer(new Datacenter(ELECTED), { write });
+    const confirmer = new ReadConfirmer(new Datacenter(ELECTED), { write }, 'dc1');
     const reads = [outcomeOf(confirmer.confirm())];
     for (const round of [0, 1, 2]) {
       reads.push(outcomeOf(confirmer.confirm()));

@@ -150,7 +150,7 @@ test('failover only at the secondaries is a note everywhere, until the primary h
       expect(Causes).toEqual([]);
       expect(Notes?.flatMap(({ Evidence }) => Evidence)).toEqual([
         'global_data.durable_writes is true at dc1',
-        'global_data.durable_writes is false at dc2, dc3',
+        'global_data.durable_writes is unset at dc2, dc3',
       ]);
     }
   });

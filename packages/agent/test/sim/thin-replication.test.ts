@@ -92,7 +92,7 @@ test.each([
 );
 
 test('a long transfer is explained, causes no election, and is followed by a revocation', async () => {
-  const config = () => 'global_data { automatic_failover = true }';
+  const config = () => 'global_data { automatic_failover = true, durable_writes = false }';
   const { run, sleep, write, has, source, spoke, json, status } = await thinFederation({
     kbitPerSecond: 256,
     oneWayMs: 300,

@@ -23,11 +23,11 @@ test('jobs that start with their datacenters share one lock, and keep none from 
   expect(describeViolations(await playFirstStart(1))).toBe('');
 });
 
-test('a primary whose clock stands still loses default writes, but no durable ones', async () => {
+test('a primary whose clock stands still loses asynchronous writes, but no durable ones', async () => {
   const { violations, counts } = await runScript(
     parseScript(`
       seed 1
-      shape wan servers=1 clients=0 delay=10ms elections=voter,voter,voter
+      shape wan servers=1 clients=0 delay=10ms elections=voter,voter,voter asynchronous
       at 0ms for 7000ms clock-rate primary 0.01
       at 0ms for 7000ms partition primary | secondaries
       at 4000ms for 2000ms workload writes`),
@@ -40,6 +40,20 @@ test('a primary whose clock stands still loses default writes, but no durable on
       'writes: durable writes done',
     ]),
   );
+});
+
+test('by default, a primary whose clock stands still loses no write', async () => {
+  const { violations, counts } = await runScript(
+    parseScript(`
+      seed 1
+      shape wan servers=1 clients=0 delay=10ms elections=voter,voter,voter
+      at 0ms for 7000ms clock-rate primary 0.01
+      at 0ms for 7000ms partition primary | secondaries
+      at 4000ms for 2000ms workload writes`),
+  );
+  expect(describeViolations(violations)).toBe('');
+  expect(Object.keys(counts)).toContain('writes: default writes done');
+  expect(Object.keys(counts).filter((name) => name.includes('writes lost'))).toEqual([]);
 });
 
 test('the seeds use all kinds of faults and operations, and are read back from their text', () => {

@@ -29,7 +29,9 @@ const SETTINGS = {
 };
 
 export function settingOf(shape: Shape, datacenter: string): string {
-  return SETTINGS[shape.parts?.[datacentersOf(shape).indexOf(datacenter)] ?? 'member'];
+  const part = shape.parts?.[datacentersOf(shape).indexOf(datacenter)] ?? 'member';
+  const isAsynchronous = part === 'voter' && shape.isAsynchronous;
+  return `${SETTINGS[part]}${isAsynchronous ? '\nglobal_data { durable_writes = false }' : ''}`;
 }
 
 /** The part of a run that exists only where the datacenters elect their primary. */

@@ -259,9 +259,11 @@ export function generateElections(
   const work = [...new Set(['writes', ...chosen.map(({ name }) => name)])].map(
     (name): Step => ({ atMs: 0, durationMs: WORK_MS, action: { type: 'workload', name } }),
   );
+  // Only asynchronous writes can be lost, so every second run keeps the judges of such losses busy.
+  const writes = draft.between(0, 1) === 0 ? ({ isAsynchronous: true } as const) : {};
   return {
     seed,
-    shape: { ...draft.shape, serverCount, isFallback: false, parts },
+    shape: { ...draft.shape, serverCount, isFallback: false, parts, ...writes },
     steps: [...work, ...trouble.sort((left, right) => left.atMs - right.atMs)],
   };
 }

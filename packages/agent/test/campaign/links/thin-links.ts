@@ -70,8 +70,11 @@ export async function playThinLinks(
     clientCount,
     latency: latencyOf(story),
     world: { observeNetwork, tracesNetwork: false },
+    // A durable write of a large value would time out on these links.
     config: ({ isServer }) =>
-      isServer ? `global_data { automatic_failover = ${story.hasElections} }` : '',
+      isServer
+        ? `global_data { automatic_failover = ${story.hasElections}, durable_writes = false }`
+        : '',
     onLog({ name }, line) {
       onLine?.(`${name} ${line}`);
       if (ROUTE_LOST.test(line)) lostRoutes.push(`${name} ${line}`);

@@ -32,7 +32,7 @@ function missed(write: Call, read: Call): Violation {
   return { promise, detail: `${read.datacenter} lacks a durable write`, calls: [write, read] };
 }
 
-/** The promise holds only while elections are on. */
+/** Without elections, a primary that has been replaced may still answer reads. */
 function isExcused([write, read]: readonly Call[], timeline: Timeline): boolean {
   if (write === undefined || read === undefined) return false;
   const sinceMs = read.calledAtMs - RESUMING_MS;

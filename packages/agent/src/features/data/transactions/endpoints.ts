@@ -47,6 +47,7 @@ export const txnRead: ReadEndpoint<TxnRequest, readonly TxnItem[], Filtered<TxnI
   name: 'Txn.Read',
   kind: 'read',
   readsGlobal: ({ operations }) => operations.some(({ kv }) => kv?.key.startsWith(GLOBAL_PREFIX)),
+  isOfKeys: true,
   rule,
   request: txnRequestCodec,
   response: txnItemsCodec,

@@ -47,6 +47,8 @@ export interface FederationWriteCall {
    * a token that is local to the home, or empty for a login.
    */
   readonly vouchedFor?: string | undefined;
+  /** Whether the write is empty, and only asks for the newest version on behalf of consistent reads. */
+  readonly isRead?: boolean | undefined;
 }
 
 /** When the answer to a write waits for a majority of the datacenters, whatever the primary's setting. */
@@ -60,6 +62,7 @@ export const federationWriteCallCodec: Codec<FederationWriteCall> = messageCodec
   isWriteBack: maybe(flag(4)),
   durability: maybe(text(5)),
   vouchedFor: maybeNested(6, textCodec),
+  isRead: maybe(flag(7)),
 });
 
 /** Codec of {@link FederationCall}. */

@@ -63,6 +63,7 @@ test.each([
   [['', ON], false, ['settings-differ']],
   [[ON, ON, ON, ''], false, ['settings-differ']],
   [[ON, ON, `${ON}, durable_writes = true`], true, ['settings-differ']],
+  [[ON, ON, `${ON}, durable_writes = false`], true, ['settings-differ']],
   [[ON, ON, 'witness = true, durable_writes = true'], true, []],
   [['', '', 'durable_writes = true'], false, []],
 ])('voters with %j, elections %s', async (settings, hasElections, found) => {

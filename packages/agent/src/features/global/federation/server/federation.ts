@@ -106,6 +106,7 @@ export class Federation {
       store: this.#store,
       replicator: () => this.#leading(),
       logBlocker: options.elections?.logBlocker,
+      confirmLeadership: options.elections?.confirmLeadership,
       sendBatch: (datacenter) => this.sendBatch(datacenter),
     });
     this.#checks = checks;

@@ -38,7 +38,8 @@ export function globalDataRule(options: GlobalDataRuleOptions): CallRule {
     },
     beforeConsistentRead({ endpoint, request }) {
       if (endpoint.kind !== 'read' || !endpoint.readsGlobal?.(request)) return undefined;
-      return requests.confirmRead().then(() => requireGlobalData(dataLossGuard));
+      const confirmation = requests.confirmRead(endpoint.isOfKeys);
+      return confirmation.then(() => requireGlobalData(dataLossGuard));
     },
     interceptWrite: (write, next) => routeWrite(options, write, next),
   };

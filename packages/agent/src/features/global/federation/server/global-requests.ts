@@ -37,9 +37,9 @@ export interface GlobalRequests {
   ): Promise<Committed<Response>>;
   /**
    * Resolves once this datacenter holds all global writes that were acknowledged before the call.
-   * It resolves at once unless the federation elects its primary.
+   * Unless the federation elects its primary, only a secondary's read of keys waits.
    */
-  confirmRead(): Promise<void>;
+  confirmRead(isOfKeys?: boolean): Promise<void>;
   /** Runs the `commit` of a request about a lock with the checks of a global write. */
   writeLocked(
     commit: () => Promise<Committed>,

@@ -29,6 +29,8 @@ export interface PrimaryChecksOptions {
   /** Why this datacenter's log accepts nothing. The primary then gives up its majority. */
   readonly logBlocker?: (() => string | undefined) | undefined;
   readonly sendBatch?: PacingReplicator['sendBatch'];
+  /** Rejects unless a majority of this datacenter's servers still follows this one. */
+  readonly confirmLeadership?: (() => Promise<unknown>) | undefined;
 }
 
 type Confirmation = Pick<GlobalWriteResult, 'isDurable' | 'notDurableBecause'>;
@@ -36,6 +38,7 @@ type Confirmation = Pick<GlobalWriteResult, 'isDurable' | 'notDurableBecause'>;
 /**
  * The checks around each global write at the primary's leader. An elected primary must hold its
  * lease before the write and before the answer. A durable write waits for a majority instead.
+ * With elections, every write is durable unless the primary has `durable_writes = false`.
  */
 export class PrimaryChecks {
   readonly #options: PrimaryChecksOptions;
@@ -67,12 +70,13 @@ export class PrimaryChecks {
     const blocker = hasElections(store.state.record) ? logBlocker?.() : undefined;
     const cause = blocker ?? replicator.refusalOf(ANY_WRITE);
     if (cause !== undefined) return { refusal: 'closed', cause, ...NO_VERSION };
-    // Durable writes wait for the majority anyway, and a revocation must not wait.
+    // A revocation must not wait, and a caller that asks for durability waits for the majority anyway.
     const delay = mayDelay && durability === 'never' ? replicator.writeDelay() : undefined;
     if (delay !== undefined) await delay;
     const { line } = store.state;
     const result = await write();
     // A consistent read is a durable write that changes nothing. Only its caller waits for the data.
+    // Voters are never batched, so a write that is durable only by default ends no batch.
     const isUrgent = durability !== 'never' || config.globalData.durableWrites === true;
     if (isUrgent && store.state.line !== line) sendBatch?.();
     else if (from !== undefined) sendBatch?.(from);
@@ -115,6 +119,16 @@ export class PrimaryChecks {
     return { ...committed, isDurable };
   }
 
+  /**
+   * Call it before a secondary's consistent read is told the newest version, if there are no
+   * elections. A former leader of this datacenter could name an old one.
+   */
+  async beforeRead(from: string): Promise<void> {
+    this.#options.replicator();
+    this.#options.sendBatch?.(from);
+    await this.#options.confirmLeadership?.();
+  }
+
   /** Without `written`, the write has read or changed the primary's newest version. */
   async #confirm(
     replicator: PacingReplicator,
@@ -125,7 +139,7 @@ export class PrimaryChecks {
     const { record, line } = store.state;
     const isDurable =
       durability === 'always' ||
-      config.globalData.durableWrites === true ||
+      (config.globalData.durableWrites ?? hasElections(record)) ||
       (durability === 'with-elections' && hasElections(record));
     if (!isDurable) {
       if (replicator.hasLease()) return {};

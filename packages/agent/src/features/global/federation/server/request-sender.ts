@@ -49,7 +49,7 @@ export class RequestSender implements GlobalRequests {
     const executor = { ...options, clock, datacenter: config.datacenter };
     this.#options = options;
     this.#fallback = new CopyPlanner(options.holder, clock);
-    this.#reads = new ReadConfirmer(options.holder, options.writer);
+    this.#reads = new ReadConfirmer(options.holder, options.writer, config.datacenter);
     this.#execute = (bytes, writer) => executeRequest(executor, bytes, writer);
   }
 
@@ -95,8 +95,8 @@ export class RequestSender implements GlobalRequests {
     });
   }
 
-  confirmRead(): Promise<void> {
-    return this.#reads.confirm();
+  confirmRead(isOfKeys?: boolean): Promise<void> {
+    return this.#reads.confirm(isOfKeys);
   }
 
   writeLocked(

@@ -33,8 +33,7 @@ type GlobalWrite = Extract<RoleAction, { readonly type: 'write' }>;
 export type Accept = (bytes: Uint8Array, writer: Writer) => Promise<GlobalWriteResult>;
 
 /** How an encoded write or request reaches the primary's leader. */
-export interface Delivering
-  extends Pick<GlobalWriteRequest, 'claim' | 'token' | 'isWriteBack' | 'isOwn' | 'durability'> {
+export interface Delivering extends Omit<GlobalWriteRequest, 'id' | 'operations'> {
   /** The endpoint to call if that leader is another server. */
   readonly endpoint: typeof federationWrite;
   /** The handler to call if that leader is this server. */
@@ -62,7 +61,7 @@ export interface WriteExchangeOptions extends ServingSource {
    */
   readonly requester: () => Requester;
   readonly gates: readonly WriteGate[];
-  readonly checks: Pick<PrimaryChecks, 'around'>;
+  readonly checks: Pick<PrimaryChecks, 'around' | 'beforeRead'>;
 }
 
 /** Carries global writes between the datacenters of a federation and their primary. */
@@ -85,7 +84,7 @@ export class WriteExchange {
    * is another one, it uses the token to check the caller's rights.
    */
   async carry(command: Uint8Array, how: Delivering): Promise<GlobalWriteResult> {
-    const { claim, token, isWriteBack, durability = 'never', endpoint, accept } = how;
+    const { claim, token, isWriteBack, isRead, durability = 'never', endpoint, accept } = how;
     const { datacenter, store, holder, checks } = this.#options;
     this.#options.requireAdmitted?.();
     const { primary } = claim;
@@ -104,7 +103,15 @@ export class WriteExchange {
       const route = { kind: 'write', from: datacenter, to: primary } as const;
       const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
       const vouchedFor = how.isOwn === true ? '' : voucherFor(holder.state, datacenter, token);
-      const call = { from: route.from, command, seals, isWriteBack, durability, vouchedFor };
+      const call = {
+        from: route.from,
+        command,
+        seals,
+        isWriteBack,
+        durability,
+        vouchedFor,
+        isRead,
+      };
       const options = { datacenter: primary, token, ...(signal && { signal }) };
       return await this.#options.requester().serve(endpoint, call, options);
     } catch (error) {
@@ -139,6 +146,11 @@ export class WriteExchange {
     // Either the caller or this datacenter has not yet heard that a member was removed, so the
     // caller must retry.
     if (membership !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
+    if (call.isRead === true && !hasElections(this.#options.store.state.record)) {
+      await this.#options.checks.beforeRead(from);
+      const newest = this.#newestFor(decodeWrite(command).action);
+      if (newest !== undefined) return { refusal: '', ...newest };
+    }
     const writer = { token, datacenter: from, ...vouchedAuthor(call, this.#options.holder.state) };
     const write = () => accept(command, writer);
     return await this.#options.checks.around(write, durability, this.#mayDelay(accept), from);
@@ -160,14 +172,12 @@ export class WriteExchange {
   }
 
   readonly #accept: Accept = async (bytes, writer) => {
-    const command = commandCodec.decode(bytes);
-    if (isMalformed(command) || command.action.type !== 'write') {
-      throw new RequestError('INVALID', 'not a global write');
-    }
-    const { action } = command;
-    const newest = action.operations.length === 0 ? this.#newestFor(action) : undefined;
+    const { action, random } = decodeWrite(bytes);
+    const newest = hasElections(this.#options.store.state.record)
+      ? this.#newestFor(action)
+      : undefined;
     if (newest !== undefined) return { refusal: '', ...newest };
-    return await this.admit(action, { ...writer, id: action.id ?? command.random });
+    return await this.admit(action, { ...writer, id: action.id ?? random });
   };
 
   /** Proposes a caller's write to this datacenter's log, unless a gate refuses it. */
@@ -181,13 +191,13 @@ export class WriteExchange {
   }
 
   /**
-   * The answer to an empty write at an elected primary. It needs no log entry, so that consistent
-   * reads neither grow the log nor count as writes; the group confirms the primary instead.
+   * The answer to an empty write at an open primary. It needs no log entry, so that consistent reads
+   * neither grow the log nor count as writes. The caller must have this leader confirmed instead.
    */
-  #newestFor({ claim }: GlobalWrite): Version | undefined {
+  #newestFor({ claim, operations }: GlobalWrite): Version | undefined {
     const { store, datacenter } = this.#options;
     const { record, line, freeze } = store.state;
-    if (record === undefined || claim === undefined || !hasElections(record)) return undefined;
+    if (record === undefined || claim === undefined || operations.length > 0) return undefined;
     const isCurrent = isOpen(store.state, datacenter) && isSameClaim(claim, record);
     return isCurrent && freeze === undefined ? syncedVersionOf(line) : undefined;
   }
@@ -216,4 +226,12 @@ export class WriteExchange {
       refusal === 'repeated' && id !== undefined ? this.#options.store.versionOf(id) : version;
     return { refusal, run: known?.run ?? '', index: known?.index ?? 0, rolloutId };
   }
+}
+
+function decodeWrite(bytes: Uint8Array): { readonly action: GlobalWrite; readonly random: string } {
+  const command = commandCodec.decode(bytes);
+  if (isMalformed(command) || command.action.type !== 'write') {
+    throw new RequestError('INVALID', 'not a global write');
+  }
+  return { action: command.action, random: command.random };
 }
