@@ -23,7 +23,9 @@ async function restoreCopy(fleet, at) {
   const agent = fleet.dc2.newAgent('server', at, { bootstrap_expect: 1, retry_join: [] });
   await agent.start();
   const caller = fleet.callerAt(agent);
-  await eventually('the backup is restored', () => caller.konsul('snapshot restore dc2.snap'));
+  await eventually('the backup is restored', () =>
+    caller.konsul('snapshot restore -recover dc2.snap'),
+  );
   await eventually('dc1 has found the duplicate', async () =>
     assert.equal((await clusterOf(fleet, caller)).Status, 'duplicate'),
   );

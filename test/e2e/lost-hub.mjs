@@ -47,7 +47,7 @@ async function loseAndRestore(fleet, link) {
   await eventually('the site calls', async () =>
     assert.ok((await status()).LastError.includes(site.name)),
   );
-  console.log(await hub.server.konsul(`backup restore -yes ${link}.snap`));
+  console.log(await hub.server.konsul(`backup restore -recover -yes ${link}.snap`));
   console.log(await eventually('all agree', () => hub.server.konsul('cluster reconcile -yes')));
 
   assert.equal((await hub.server.ask('GET kv/global/a?raw')).text, 'new');

@@ -100,7 +100,9 @@ async function drillAtCutOffSite(fleet) {
     );
     const heal = cut([site.hostOf(1), copy.agent.host], [hub.hostOf(1), secondary.hostOf(1)]);
     await copy.agent.start();
-    await eventually('the backup is restored', () => copy.konsul('snapshot restore hub.snap'));
+    await eventually('the backup is restored', () =>
+      copy.konsul('snapshot restore -recover hub.snap'),
+    );
     await eventually('the site admits the copy', async () => {
       await copy.run(`operator area join -peer-datacenter=${site.name} ${site.hostOf(1)}`);
       assert.deepEqual(await statusesAt(site), ['replaced', 'admitted']);

@@ -95,15 +95,18 @@ test.each([
   expect(restored.stderr).toContain('Global data was not checked.');
 });
 
-test.each([['-overwrite'], ['-global=all', '-force'], ['-global=all', '-prefix=a']])(
-  'backup restore refuses flags without effect: %s %s',
-  async (...flags) => {
-    const host = new FakeHost();
-    host.files = { 'a.tgz': archive };
-    const result = await host.run('backup', 'restore', '-yes', ...flags, 'a.tgz');
-    expect(result).toMatchObject({ code: 1, requests: [] });
-  },
-);
+test.each([
+  ['-overwrite'],
+  ['-global=all', '-force'],
+  ['-global=all', '-prefix=a'],
+  ['-global=all', '-recover'],
+  ['-prefix=a', '-recover'],
+])('backup restore refuses flags without effect: %s %s', async (...flags) => {
+  const host = new FakeHost();
+  host.files = { 'a.tgz': archive };
+  const result = await host.run('backup', 'restore', '-yes', ...flags, 'a.tgz');
+  expect(result).toMatchObject({ code: 1, requests: [] });
+});
 
 test('a snapshot of Consul has no plan, and nothing is sent', async () => {
   const host = new FakeHost();

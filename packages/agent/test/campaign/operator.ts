@@ -84,8 +84,9 @@ export async function backUpAndRestore(
   await context.sleep(ageMs);
   const disturbance = timeline.begin('restore', [datacenter], nowMs());
   // Without `force`, a restore is refused while another voter is away, which is the hardest case.
+  // Without `recover`, it is refused while a fault of the disk keeps the state from being saved.
   const restored = await client.agent
-    .request('PUT', '/v1/snapshot?force', { body: backup.bytes, timeoutMs: RESULT_WAIT_MS })
+    .request('PUT', '/v1/snapshot?force&recover', { body: backup.bytes, timeoutMs: RESULT_WAIT_MS })
     .catch(() => undefined);
   federation.world.note(
     'operator',

@@ -107,7 +107,7 @@ test('scenario 2: a datacenter is restored in a new one, which becomes the prima
   await west.put('/v1/kv/global/later', 'since the backup');
   await rebuilt.launch();
   const restore =
-    'konsulctl backup restore --file backup-us-east.tar.gz --datacenter us-east-new -yes';
+    'konsulctl backup restore --file backup-us-east.tar.gz --datacenter us-east-new -recover -yes';
   await eventually(async () => {
     const result = await type(restore);
     expect(result).toMatchObject({ exitCode: 0 });

@@ -115,7 +115,8 @@ test('a primary that is shut out advises -isolated before admit, and no removal 
     const copy = await addSecondCluster(federation, PAIR, { datacenter: 'dc1' });
     await sleep(2000);
     await until(
-      async () => (await copy.request('PUT', '/v1/snapshot', { body: backup })).status === 200,
+      async () =>
+        (await copy.request('PUT', '/v1/snapshot?recover', { body: backup })).status === 200,
     );
     await sleep(70_000);
     const refusal = await copy.request('PUT', '/v1/kv/global/a');

@@ -41,7 +41,7 @@ test.each(['its own cluster', 'a new cluster'])(
       await must('shop', 'DELETE kv/out/order');
 
       if (place === 'a new cluster') await rebuild(federation, 'hub');
-      await must('hub', 'PUT snapshot?force', backup);
+      await must('hub', 'PUT snapshot?force&recover', backup);
       expect(await until('replaced')).toMatchObject({ FromBackup: true });
       federation.world.crash(federation.namesIn('hub')[0] ?? '');
       federation.world.restart(federation.namesIn('hub')[0] ?? '');

@@ -61,7 +61,7 @@ function scene(title: string, play: () => Promise<void>): void {
       await federation.sleep(3000);
       expect(await atHub()).toEqual(NEW);
       await rebuild(federation, 'shop');
-      await must('shop', 'PUT snapshot?force', backup);
+      await must('shop', 'PUT snapshot?force&recover', backup);
       while (!(await must('hub', 'GET mirror')).text.includes('older backup'))
         await federation.sleep(2000);
       await federation.sleep(500);

@@ -85,7 +85,7 @@ test.each(['replaced', 'restored'])(
       } else {
         const { bytes } = await dc1.ask('GET snapshot');
         world.crash('dc1-server1');
-        await hub.ok('PUT snapshot', bytes);
+        await hub.ok('PUT snapshot?recover', bytes);
       }
       world.restart('dc2-server1');
       await until(async () => (await routesOf(hub))['dc2']?.length === 1);

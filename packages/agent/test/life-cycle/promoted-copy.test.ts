@@ -31,7 +31,7 @@ async function drill(scenario: Scenario, datacenter: string, commands: readonly 
   const connect = world.partition([[copy.name], namesIn('dc3')]);
   const isDone = async (method: string, path: string, body?: string | Uint8Array) =>
     (await copy.request(method, `/v1/${path}`, { body }).catch(() => undefined))?.status === 200;
-  await until(() => isDone('PUT', 'snapshot', backup));
+  await until(() => isDone('PUT', 'snapshot?recover', backup));
   connect();
   await until(() => isDone('GET', 'status/leader?dc=dc3'));
   await sleep(20_000);

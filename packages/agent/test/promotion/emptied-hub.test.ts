@@ -34,7 +34,7 @@ async function loseHub(scenario: Elected) {
     untilBootstrapped: () => until(async () => (await status('dc1'))?.Role === 'primary'),
     untilListed: () => until(async () => (await status('dc1'))?.Reason === 'data-lost', LISTED_MS),
     async restore() {
-      const line = 'backup restore -yes dc1.tgz';
+      const line = 'backup restore -recover -yes dc1.tgz';
       const { code, stdout, stderr } = await withBackup(federation, { at: 'dc1', bytes, line });
       expect(code, stderr).toBe(0);
       return stdout + stderr;
@@ -107,7 +107,7 @@ describe('a hub that is restored on empty disks', () => {
       hub.crash('dc2');
       await hub.start();
       await hub.untilBootstrapped();
-      const waiting = dc1.ask('PUT snapshot', bytes);
+      const waiting = dc1.ask('PUT snapshot?recover', bytes);
       await hub.federation.sleep(3000);
       await dc1.ok('PUT snapshot/isolated', bytes);
       await dc1.ok('PUT kv/lab', 'x');
@@ -153,7 +153,9 @@ describe('a hub that is restored on empty disks', () => {
         for (const at of ['dc1', 'dc2']) {
           expect(await hub.run(at, 'cluster reconcile -force')).toMatchObject({
             code: 1,
-            stdout: expect.stringMatching(/dc2 lists dc1 .* restore the backup of dc1, even if/),
+            stdout: expect.stringMatching(
+              /dc2 lists dc1 .* restore the backup of dc1 with -recover, even if/,
+            ),
           });
         }
         expect(await hub.dc1.ok('GET health/checks/konsul-global-data')).toMatchObject([

@@ -40,7 +40,7 @@ test.each([false, true])(
       async ({ dc1, dc2, sleep }) => {
         await writeOwnData(dc1);
         await sleep(1000);
-        await dc2.ok('PUT snapshot', backup);
+        await dc2.ok('PUT snapshot?recover', backup);
         await sleep(5000);
         await dc2.follows(dc1);
         for (const site of [dc1, dc2]) {
@@ -65,7 +65,7 @@ test('a backup of another federation at the primary is merged, and no value is l
     async ({ dc1, dc2, sleep }) => {
       await writeOwnData(dc1);
       await sleep(1000);
-      await dc1.ok('PUT snapshot', backup);
+      await dc1.ok('PUT snapshot?recover', backup);
       await sleep(5000);
       await dc2.follows(dc1);
       expect(await globalData(dc2)).toMatchObject({ own: 'own', foreign: 'foreign' });
@@ -93,7 +93,7 @@ test.each([
   await play(
     async (scene) => {
       for (const name of order) {
-        await scene[name].ok('PUT snapshot', backups.get(name));
+        await scene[name].ok('PUT snapshot?recover', backups.get(name));
         await scene.sleep(5000);
       }
       await scene.dc2.follows(scene.dc1);

@@ -103,7 +103,7 @@ describe('a global lock', () => {
     await inFederation({ acl: false }, async ({ federation, dc1, dc2, until }) => {
       await dc1.ok('PUT operator/federation/remove?name=dc2&epoch=1');
       await until(async () => (await dc2.ask(`GET global/lock/${KEY}`)).status === 400);
-      await dc2.ok('PUT snapshot', backup);
+      await dc2.ok('PUT snapshot?recover', backup);
       await federation.sleep(11_000);
       await lockBySession(dc2, KEY);
     });

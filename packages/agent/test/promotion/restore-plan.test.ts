@@ -202,7 +202,7 @@ test('the new servers of a lost datacenter return to the federation', () =>
     await (await destroy(scene, 'dc3'))();
     const plan = await planOf(scene, 'dc3', bytes);
     expect(plan).toMatchObject({ GlobalData: 'rejoined', PrimaryAfter: 'unknown' });
-    expect((await konsul(scene, 'dc3', bytes, 'snapshot restore')).code).toBe(0);
+    expect((await konsul(scene, 'dc3', bytes, 'snapshot restore -recover')).code).toBe(0);
     expect(await contentsOf(dc3)).toEqual(saved);
     heal();
     await settled(scene);
@@ -238,7 +238,7 @@ test.each([
     const plan = await planOf(scene, at, bytes);
     expect(plan.Foreign).toBeGreaterThan(0);
     expect(plan.BackupFederation).toBe(origin === 'no federation' ? 'none' : 'other');
-    const { code, stderr: text } = await konsul(scene, at, bytes, 'snapshot restore');
+    const { code, stderr: text } = await konsul(scene, at, bytes, 'snapshot restore -recover');
     expect(code).toBe(0);
     expect(text).toMatch(
       datacenters.length > 1

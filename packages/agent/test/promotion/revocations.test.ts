@@ -138,7 +138,7 @@ test('the denials in a backup of another federation are no revocations', async (
   await play(
     async ({ dc1, dc2, sleep }) => {
       await dc1.intend({ '*': 'allow' });
-      await dc2.ok('PUT snapshot', backup);
+      await dc2.ok('PUT snapshot?recover', backup);
       await sleep(3000);
       await dc2.follows(dc1);
       for (const site of [dc1, dc2]) expect(await site.intentions()).toEqual({ '*': 'allow' });

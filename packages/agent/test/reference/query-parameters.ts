@@ -79,6 +79,8 @@ export const ownParameters: Readonly<Record<string, string>> = {
   prune: 'Remove the member from the list at once.',
   raw: 'Return only the value, unencoded.',
   reason: 'The reason that is shown with the maintenance.',
+  recover:
+    "Restore another cluster's backup even if the datacenter is linked with others afterwards, and go on if the present state cannot be saved.",
   recurse: 'All keys below the prefix.',
   'relay-factor': 'The number of other members that also pass on each answer, 0 to 5.',
   release: 'Unlock the key. The answer is false if this session does not have the lock.',

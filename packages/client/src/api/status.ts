@@ -122,6 +122,8 @@ export interface RestorePlan {
   readonly Silent: readonly string[];
   /** The reason why the restore needs `force`; empty if it does not. */
   readonly NeedsForce: string;
+  /** The reason why the restore needs `recover`; missing if it does not. */
+  readonly NeedsRecover?: string;
   /** Whether the cluster is isolated afterwards. */
   readonly Isolated?: boolean;
   /** The addresses of other datacenters that the servers dial afterwards. */
@@ -153,13 +155,24 @@ export interface StatusRoutes {
     query: {
       /** Restore even if the loss of this datacenter's vote stops the global writes of the federation. */
       readonly force?: boolean;
+      /**
+       * Restore another cluster's backup even if this datacenter is linked with others afterwards, and
+       * go on if the present state cannot be saved.
+       */
+      readonly recover?: boolean;
       /** Refused. Use `PUT /v1/snapshot/isolated`. */
       readonly isolated?: boolean;
     };
     body: Uint8Array;
   };
   /** Refused if the cluster is linked with another datacenter. */
-  'PUT /v1/snapshot/isolated': { body: Uint8Array };
+  'PUT /v1/snapshot/isolated': {
+    query: {
+      /** Go on if the present state cannot be saved. */
+      readonly recover?: boolean;
+    };
+    body: Uint8Array;
+  };
   /** Answers 403 if the caller may not restore a snapshot. */
   'GET /v1/snapshot/check': Record<never, never>;
   /** Takes the same archive as `PUT /v1/snapshot`, and changes nothing. */

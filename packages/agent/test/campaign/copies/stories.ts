@@ -273,7 +273,7 @@ async function restore(stage: Stage, story: Story, backup: Uint8Array): Promise<
     ...story,
     hcl: `primary_datacenter = "${story.datacenter}"`,
   });
-  const line = story.kind === 'isolated' ? 'PUT snapshot/isolated' : 'PUT snapshot';
+  const line = story.kind === 'isolated' ? 'PUT snapshot/isolated' : 'PUT snapshot?recover';
   await stage.until('a backup is restored', () => stage.ask(copy.agent, line, backup));
   return copy;
 }

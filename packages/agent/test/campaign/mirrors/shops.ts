@@ -199,7 +199,9 @@ export class Shops extends StoryRun {
   async restore(datacenter: string, backup: Uint8Array): Promise<void> {
     for (const source of peersOf(datacenter).filter((one) => this.#rebuiltAtMs.has(one)))
       this.stops.allowUntilAccepted([datacenter, source], 'replaced');
-    await this.#replace(datacenter, () => this.#must(datacenter, 'PUT snapshot?force', backup));
+    await this.#replace(datacenter, () =>
+      this.#must(datacenter, 'PUT snapshot?force&recover', backup),
+    );
   }
 
   /** Lets readers lose the keys and values that a datacenter lacks. A hub that has just changed may lack any. */

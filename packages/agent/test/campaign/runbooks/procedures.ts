@@ -99,7 +99,7 @@ const PROCEDURES: Readonly<Record<Disaster['procedure'], Procedure>> = {
       recovery.ask(recovery.serverOf('dc2'), 'GET catalog/nodes?dc=dc4'),
     );
     if (hasElections) await removePrimary(recovery);
-    await recovery.step('dc2', 'backup restore -datacenter=dc4 -yes dc1.tgz');
+    await recovery.step('dc2', 'backup restore -recover -datacenter=dc4 -yes dc1.tgz');
     if (hasElections) await untilFailoverWorks(recovery, 'dc4');
     await recovery.step('dc2', 'datacenter federate -primary=dc4 -secondary=dc2 -yes');
     if (!hasElections) await removePrimary(recovery);
@@ -184,7 +184,7 @@ async function removePrimary(recovery: Recovery): Promise<void> {
 async function refill(recovery: Recovery): Promise<void> {
   const { procedure, datacenter, hasBackup } = recovery.disaster;
   await untilAllVote(recovery, datacenter);
-  if (hasBackup) await recovery.step(datacenter, `backup restore -yes ${datacenter}.tgz`);
+  if (hasBackup) await recovery.step(datacenter, `backup restore -recover -yes ${datacenter}.tgz`);
   else await createAreas(recovery, datacenter);
   if (procedure === 'primary-with-unchanged-files') await leaveOwnFederation(recovery);
   else await untilReconciled(recovery, datacenter);
@@ -202,7 +202,7 @@ async function leaveOwnFederation(recovery: Recovery): Promise<void> {
     if (fix === undefined) return;
     fixes.splice(fixes.indexOf(fix), 1);
     recovery.count(`advice of reconcile: ${fix}`);
-    if (fix === RESTORE) await recovery.step('dc1', 'backup restore -yes dc1.tgz');
+    if (fix === RESTORE) await recovery.step('dc1', 'backup restore -recover -yes dc1.tgz');
     else if (fix === ADMIT) await admitNewPrimary(recovery);
     else {
       if (!promotes) await promote(recovery);

@@ -3,13 +3,14 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { confirmFlags, isConfirmed } from '../../confirm.js';
+import { confirmFlags, isConfirmed, printDryRun } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
 import { restoreGlobal } from '../snapshot/global/restore-global.js';
 import { onlyFile, readImage } from '../snapshot/read-image.js';
 import {
   askPlan,
   choosesGlobal,
+  isRefused,
   printPlan,
   RESTORED,
   restoreFlags,
@@ -47,10 +48,11 @@ export const backupRestore: CliCommand = {
     if (isGlobal && prefix !== undefined) {
       throw new AgentError('INVALID_USAGE', '-prefix and -global exclude each other');
     }
-    if (flags.isOn('isolated') && prefix !== undefined) {
+    const whole = ['isolated', 'recover'].find((name) => flags.isOn(name));
+    if (whole !== undefined && prefix !== undefined) {
       throw new AgentError(
         'INVALID_USAGE',
-        '-isolated is for a whole restore, and excludes -prefix',
+        `-${whole} is for a whole restore, and excludes -prefix`,
       );
     }
     const read = await readImage(context.host, path);
@@ -61,10 +63,17 @@ export const backupRestore: CliCommand = {
     if (flags.isOn('dry-run')) return await printPlan(context, path, read);
     const { plan, lines } = await askPlan(context, read);
     await warnOfOtherDatacenter(context, path, read);
+    if (!flags.isOn('yes') && plan !== undefined && isRefused(context, plan)) {
+      // A confirmation would not help, so the command does not ask for one.
+      printDryRun(context, lines);
+      return 1;
+    }
     if (!(await isConfirmed(context, lines))) return 2;
-    await restoreImage(context, read);
+    const saved = await restoreImage(context, read);
+    const isJson = flags.text('format') === 'json';
+    if (saved !== undefined) (isJson ? context.complain : say)(saved);
     const note = successNote(plan);
-    if (note !== undefined && flags.text('format') !== 'json') say(note);
+    if (note !== undefined && !isJson) say(note);
     say(RESTORED);
     return 0;
   },

@@ -227,7 +227,7 @@ function outcomeOf(after: FederationView): string {
   if (isReconciled(after)) return `All datacenters that answer are in sync with ${primary}.`;
   if (after.leading.dataLoss !== undefined) return `${primary} is not in its former federation.`;
   if (unanswered !== undefined) {
-    return `${primary} knows no other member, and has no answer from ${unanswered.join(', ')}. If it has lost its data, check these links, and restore the backup of ${primary}, even if you already have. Without a backup, run "konsul datacenter admit" at each member that refuses it. If it is meant to stand alone, remove these links.`;
+    return `${primary} knows no other member, and has no answer from ${unanswered.join(', ')}. If it has lost its data, check these links, and restore the backup of ${primary} with -recover, even if you already have. Without a backup, run "konsul datacenter admit" at each member that refuses it. If it is meant to stand alone, remove these links.`;
   }
   if (isDeserted(after))
     return `This federation has no primary: ${primary} belongs to another one.`;

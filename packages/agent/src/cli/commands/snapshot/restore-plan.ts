@@ -5,9 +5,10 @@ import type { ImageOrigin } from '../../../features/operations/snapshots/archive
 export function planLines(
   plan: api.RestorePlan,
   { datacenter, clusterId, madeAt }: ImageOrigin,
-  isForced: boolean,
+  { isForced, isRecovery }: { readonly isForced: boolean; readonly isRecovery: boolean },
 ): readonly string[] {
   const { Datacenter: own, Replaced: replaced, NeedsForce: needsForce } = plan;
+  const refusal = isRecovery ? undefined : plan.NeedsRecover;
   const data = plan.GlobalData === 'replaced' ? 'All data' : 'The local data';
   const kept = [
     ...(plan.KeptAreas > 0 ? [`network areas (${plan.KeptAreas})`] : []),
@@ -29,6 +30,7 @@ export function planLines(
       : [...dialLines(plan, clusterId), ...primaryLines(plan)]),
     ...(plan.LosesVote ? [`${own} cannot vote for a primary until it has caught up.`] : []),
     ...(needsForce === '' ? [] : [force]),
+    ...(refusal === undefined ? [] : [`The restore is refused: ${refusal}`]),
   ];
 }
 
@@ -48,7 +50,7 @@ function unheardLines({
 }: api.RestorePlan): readonly string[] {
   if (members === undefined) return [];
   return [
-    `${own} does not return to the backup's federation, since none of its members (${members.join(', ')}) has contacted these servers. Tokens that were deleted since the backup work here. To return, link ${own} with a member, and restore again.`,
+    `${own} does not return to the backup's federation, since none of its members (${members.join(', ')}) has contacted these servers. Tokens that were deleted since the backup work here. To return, link ${own} with a member, and restore again with -recover.`,
   ];
 }
 

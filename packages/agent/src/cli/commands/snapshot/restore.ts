@@ -22,6 +22,8 @@ export const restoreFlags: CliCommand['flags'] = [
     isolated:
       'Make a copy for a drill or for staging, which never links with another datacenter and runs no backup.command. Needs a cluster without links.',
     overwrite: 'With -global, also change entries back that were changed since the backup.',
+    recover:
+      "Rebuild a lost datacenter: restore another cluster's backup even if the datacenter is linked with others afterwards. Also go on if the leader cannot save the present state.",
   }),
   ...valueFlags({
     global:
@@ -32,7 +34,7 @@ export const restoreFlags: CliCommand['flags'] = [
 /** `snapshot restore`. Source: Consul's command of that name. */
 export const snapshotRestore: CliCommand = {
   usage: '[options] FILE',
-  help: 'Replaces the data of one datacenter by the data saved in a file, after printing a plan of the effects. Writes since the file was saved are lost. In a federation, global data is not restored; use -global for that. To test a backup, restore it on separate, new servers with -isolated. With automatic failover, a restore at the primary makes another datacenter the primary. The file - is standard input.',
+  help: 'Replaces the data of one datacenter by the data saved in a file, after printing a plan of the effects. Writes since the file was saved are lost, but the leader first saves the present state in its data directory. New servers of a linked datacenter need -recover. In a federation, global data is not restored; use -global for that. To test a backup, restore it on separate, new servers with -isolated. With automatic failover, a restore at the primary makes another datacenter the primary. The file - is standard input.',
   flags: [
     ...serverFlags,
     ...restoreFlags,
@@ -52,9 +54,8 @@ export const snapshotRestore: CliCommand = {
     // Scripts compare the standard output with the one line that Consul prints.
     context.complain(lines.map(oneLine).join('\n'));
     await warnOfOtherDatacenter(context, path, read);
-    await restoreImage(context, read);
-    const note = successNote(plan);
-    if (note !== undefined) context.complain(note);
+    const saved = await restoreImage(context, read);
+    for (const note of [saved, successNote(plan)]) if (note !== undefined) context.complain(note);
     context.say(RESTORED);
     return 0;
   },
@@ -74,6 +75,9 @@ export function choosesGlobal({ flags }: CommandContext): boolean {
   if (isGlobal && flags.isOn('isolated')) {
     throw new AgentError('INVALID_USAGE', '-isolated is for a whole restore, and excludes -global');
   }
+  if (isGlobal && flags.isOn('recover')) {
+    throw new AgentError('INVALID_USAGE', '-recover is for a whole restore, and excludes -global');
+  }
   if (flags.isOn('force') && flags.isOn('isolated')) {
     throw new AgentError('INVALID_USAGE', '-force has no effect with -isolated');
   }
@@ -92,13 +96,14 @@ export async function askPlan(
   { client, flags }: CommandContext,
   { bytes, image: { origin } }: ReadImage,
 ): Promise<AskedPlan> {
+  const choices = { isForced: flags.isOn('force'), isRecovery: flags.isOn('recover') };
   if (flags.isOn('isolated')) {
     const plan = await isolatedPlan(client, bytes);
-    return { plan, lines: planLines(plan, origin, false) };
+    return { plan, lines: planLines(plan, origin, choices) };
   }
   try {
     const plan = await client.call('PUT /v1/snapshot/plan', { body: bytes });
-    return { plan, lines: planLines(plan, origin, flags.isOn('force')) };
+    return { plan, lines: planLines(plan, origin, choices) };
   } catch (error) {
     if (!isAgentError(error) || error.code === 'INVALID_USAGE') throw error;
     return { plan: undefined, lines: unknownPlanLines(origin, error.detail) };
@@ -124,7 +129,15 @@ export async function printPlan(
   const { plan, lines } = await askPlan(context, read);
   await warnOfOtherDatacenter(context, path, read);
   printDryRun(context, lines, { Effects: plan ?? null });
-  return plan !== undefined && (plan.NeedsForce === '' || context.flags.isOn('force')) ? 0 : 1;
+  return plan === undefined || isRefused(context, plan) ? 1 : 0;
+}
+
+/** Whether the restore needs a flag that the command lacks. */
+export function isRefused({ flags }: CommandContext, plan: api.RestorePlan): boolean {
+  return (
+    (plan.NeedsForce !== '' && !flags.isOn('force')) ||
+    (plan.NeedsRecover !== undefined && !flags.isOn('recover'))
+  );
 }
 
 /** Warns if the backup is of a datacenter with another name. */
@@ -142,16 +155,23 @@ export async function warnOfOtherDatacenter(
   }
 }
 
-/** Replaces the state of the datacenter. */
+/** Replaces the state of the datacenter. @returns a sentence about the former state, if the leader has a disk. */
 export async function restoreImage(
   { client, flags }: CommandContext,
   { bytes }: ReadImage,
-): Promise<void> {
-  const query = flags.isOn('force') ? { force: true } : {};
+): Promise<string | undefined> {
+  const [force, recover] = [flags.isOn('force'), flags.isOn('recover')];
   const call = flags.isOn('isolated')
-    ? client.call('PUT /v1/snapshot/isolated', { body: bytes })
-    : client.call('PUT /v1/snapshot', { body: bytes, query });
-  await attempt('Error restoring snapshot', call);
+    ? client.request('PUT /v1/snapshot/isolated', { body: bytes, query: { recover } })
+    : client.request('PUT /v1/snapshot', { body: bytes, query: { force, recover } });
+  const answer = await attempt('Error restoring snapshot', call);
+  const [server, file] = ['X-Konsul-Saved-Server', 'X-Konsul-Saved-File'].map((name) =>
+    oneLine(decodeURI(answer.header(name) ?? '')),
+  );
+  if (server === '') return undefined;
+  return file === ''
+    ? `Warning: the state from before the restore was not saved. The log of server ${server} has the reason.`
+    : `The state from before the restore is saved on server ${server}, in ${file}`;
 }
 
 /**

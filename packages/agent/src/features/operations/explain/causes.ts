@@ -32,7 +32,7 @@ const stateCauses = {
   },
   'no-tokens': {
     text: 'has no tokens yet, and serves no request that needs one',
-    cure: 'If it has just been linked, wait some seconds. Otherwise link it with the primary datacenter, by a network area on both sides (konsul operator area create) or by retry_join_wan, or restore its backup. The management token of its security file may do that.',
+    cure: 'If it has just been linked, wait some seconds. Otherwise link it with the primary datacenter, by a network area on both sides (konsul operator area create) or by retry_join_wan, or restore its backup with -recover. The management token of its security file may do that.',
   },
   'not-federated': {
     text: 'has yet to join the federation that primary_datacenter names, so its global locks wait and, if it has a link, its global writes are refused',
@@ -44,7 +44,7 @@ const stateCauses = {
   },
   'global-data-lost': {
     text: 'is listed as a member of a federation whose data it has lost, so it refuses global writes',
-    cure: 'Restore its backup, even if you already have. Without a backup: if it was the primary, run konsul datacenter promote at another member. Then run konsul datacenter federate -primary=NAME here, which first lists the items that it sets aside.',
+    cure: 'Restore its backup with -recover, even if you already have. Without a backup: if it was the primary, run konsul datacenter promote at another member. Then run konsul datacenter federate -primary=NAME here, which first lists the items that it sets aside.',
   },
   'second-federation': {
     text: 'has the name of a removed member, and is in a federation of its own, so their global data differs',

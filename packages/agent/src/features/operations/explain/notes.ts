@@ -48,11 +48,11 @@ export const noteKinds = {
   },
   'dialled-without-area': {
     text: 'knows no other member of a federation, but other datacenters dial it for network areas that it lacks',
-    cure: 'If it has lost its data, restore its backup: until then, its global writes reach no other datacenter. Otherwise create the areas here, or delete them there.',
+    cure: 'If it has lost its data, restore its backup with -recover: until then, its global writes reach no other datacenter. Otherwise create the areas here, or delete them there.',
   },
   isolated: {
     text: 'is an isolated copy: it links with no other datacenter, and runs no backup.command',
-    cure: 'Isolation never ends. For a linked datacenter, restore a backup on empty servers without -isolated.',
+    cure: 'Isolation never ends. For a linked datacenter, restore a backup on empty servers, with -recover instead of -isolated.',
   },
   'configured-primary-removed': {
     text: 'was removed from the federation, but primary_datacenter or the security file still names it as the primary',

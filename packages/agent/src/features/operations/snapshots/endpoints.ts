@@ -60,6 +60,11 @@ export interface RestorePiece {
   readonly bytes: Uint8Array;
   /** Whether to restore even if that stops the global writes of the federation. */
   readonly isForced?: boolean | undefined;
+  /**
+   * Whether to restore another cluster's backup although the datacenter is linked, and to go on if
+   * the present state cannot be saved.
+   */
+  readonly isRecovery?: boolean | undefined;
   /** Whether to isolate the cluster. See {@link snapshotRestoreIsolated}. */
   readonly isIsolated?: boolean | undefined;
 }
@@ -74,7 +79,16 @@ export const restorePieceCodec: Codec<RestorePiece> = messageCodec({
   isForced: maybe(flag(6)),
   isIsolated: maybe(flag(7)),
   clusterId: maybe(text(8)),
+  isRecovery: maybe(flag(9)),
 });
+
+/** The answer to the last part of an image: the place of the state from before the restore. */
+export interface RestoreResult {
+  /** The node name of the leader. Empty if it has no data directory, and for earlier parts. */
+  readonly server: string;
+  /** The path on that server. Empty if the state was not saved. */
+  readonly file: string;
+}
 
 /**
  * The state contains all tokens, including those that are valid in all datacenters. So saving or
@@ -116,18 +130,18 @@ export const snapshotCheck: ServerEndpoint<NoRequest, NoRequest> = {
 };
 
 /** Receives a part of an image. The last part replaces the replicated state. */
-export const snapshotRestore: ServerEndpoint<RestorePiece, NoRequest> = {
+export const snapshotRestore: ServerEndpoint<RestorePiece, RestoreResult> = {
   name: 'Snapshot.Restore',
   kind: 'server',
   rule: everything,
   request: restorePieceCodec,
-  response: noRequestCodec,
+  response: messageCodec({ server: text(1), file: text(2) }),
   isLeaderOnly: true,
   isRepeatable: false,
 };
 
 /** Like {@link snapshotRestore}, and isolates the cluster. */
-export const snapshotRestoreIsolated: ServerEndpoint<RestorePiece, NoRequest> = {
+export const snapshotRestoreIsolated: ServerEndpoint<RestorePiece, RestoreResult> = {
   ...snapshotRestore,
   name: 'Snapshot.RestoreIsolated',
 };

@@ -28,6 +28,7 @@ export interface RestorePlan {
   readonly losesVote: boolean;
   readonly silent: readonly string[];
   readonly needsForce: string;
+  readonly needsRecover: string;
   readonly isIsolated: boolean;
   readonly dialled: readonly string[];
   readonly unheardMembers: readonly string[];
@@ -61,6 +62,7 @@ export const restorePlanCodec: Codec<RestorePlan> = messageCodec({
   isIsolated: flag(17),
   dialled: texts(18),
   unheardMembers: texts(19),
+  needsRecover: text(20),
 });
 
 /** The JSON of a plan. */
@@ -82,6 +84,7 @@ export function restorePlanView(plan: RestorePlan): api.RestorePlan {
     LosesVote: plan.losesVote,
     Silent: plan.silent,
     NeedsForce: plan.needsForce,
+    ...(plan.needsRecover === '' ? {} : { NeedsRecover: plan.needsRecover }),
     Isolated: plan.isIsolated,
     Dialled: plan.dialled,
     ...(plan.unheardMembers.length === 0 ? {} : { UnheardMembers: plan.unheardMembers }),

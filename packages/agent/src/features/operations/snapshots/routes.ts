@@ -9,6 +9,7 @@ import type { RouteContext } from '../../route-context.js';
 import { ArchiveError, type Image, openImage, packImage } from './archive.js';
 import {
   type RestorePiece,
+  type RestoreResult,
   snapshotCheck,
   snapshotImport,
   snapshotPlan,
@@ -32,7 +33,7 @@ export function snapshotRoutes(context: RouteContext): readonly TypedRoute[] {
     {
       path: '/v1/snapshot',
       summary:
-        'GET returns the replicated state of the datacenter as an archive; PUT replaces the state by such an archive.',
+        'GET returns the replicated state of the datacenter as an archive; PUT replaces the state by such an archive. The leader first saves the present state, and the headers `X-Konsul-Saved-Server` and `X-Konsul-Saved-File` name that file, percent-encoded.',
       methods: {
         GET: (request) => save(context, request),
         PUT: (request) => restore(context, request),
@@ -98,21 +99,34 @@ async function restore(
       'an isolated restore is PUT /v1/snapshot/isolated; nothing was restored',
     );
   }
-  const isForced = request.isOn('force');
+  const choices = { isForced: request.isOn('force'), isRecovery: request.isOn('recover') };
+  let result: RestoreResult | undefined;
   for (const piece of await piecesOf(context, request)) {
-    await context.requester.serve(snapshotRestore, { isForced, ...piece }, request.options);
+    const sent = { ...choices, ...piece };
+    result = await context.requester.serve(snapshotRestore, sent, request.options);
   }
-  return done();
+  return done(savedHeaders(result));
 }
 
 async function restoreIsolated(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'PUT /v1/snapshot/isolated'>> {
+  const isRecovery = request.isOn('recover');
+  let result: RestoreResult | undefined;
   for (const piece of await piecesOf(context, request)) {
-    await context.requester.serve(snapshotRestoreIsolated, piece, request.options);
+    const sent = { isRecovery, ...piece };
+    result = await context.requester.serve(snapshotRestoreIsolated, sent, request.options);
   }
-  return done();
+  return done(savedHeaders(result));
+}
+
+/** Headers, because Consul's answer has no body. A server without a file has failed to save one. */
+function savedHeaders(result: RestoreResult | undefined): Record<string, string> {
+  return {
+    ...(result?.server ? { 'X-Konsul-Saved-Server': encodeURI(result.server) } : {}),
+    ...(result?.file ? { 'X-Konsul-Saved-File': encodeURI(result.file) } : {}),
+  };
 }
 
 async function plan(

@@ -147,7 +147,7 @@ export function rejoinAdvice({
 
 /** The state of a listed datacenter that has bootstrapped a federation of its own, and the fix. */
 export function splitText(own: string, listedBy: string): string {
-  return `${listedBy} lists ${own} as a member of a federation whose data ${own} has lost: restore the backup of ${own}, even if you already have. Without a backup, promote another member if ${own} was the primary, and run "konsul datacenter federate -primary=PRIMARY" at ${own}`;
+  return `${listedBy} lists ${own} as a member of a federation whose data ${own} has lost: restore the backup of ${own} with -recover, even if you already have. Without a backup, promote another member if ${own} was the primary, and run "konsul datacenter federate -primary=PRIMARY" at ${own}`;
 }
 
 /** The warning about datacenters that dial for missing areas; empty if there are none. */

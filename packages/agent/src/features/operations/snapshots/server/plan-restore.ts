@@ -32,6 +32,7 @@ export interface RestoreFacts {
   /** The other members that do not answer. */
   readonly silent: readonly string[];
   readonly dialled: readonly string[];
+  readonly needsRecover: string;
 }
 
 /**
@@ -86,6 +87,7 @@ export async function planRestore(facts: RestoreFacts, pace: Pace): Promise<Rest
     losesVote: roleOf(running).voter !== undefined && roleOf(restored).voter === undefined,
     silent: globalData === 'rejoined' ? others : facts.silent,
     needsForce: restoreBlocker(datacenter, election) ?? '',
+    needsRecover: facts.needsRecover,
     isIsolated: isIsolated(restored),
     dialled: facts.dialled,
     unheardMembers: unheardMembersOf(facts),

@@ -26,6 +26,27 @@ export function requireIsolable(server: ServerParts): void {
   );
 }
 
+/**
+ * Says why a restore needs `-recover`: the backup is of another cluster, and its data or its claim to
+ * the datacenter's name would reach other datacenters. A backup that names no cluster passes.
+ *
+ * @param restored - the backup, adapted to the running cluster.
+ */
+export function otherClusterRefusal(
+  server: ServerParts,
+  restored: State,
+  savedClusterId: string | undefined,
+): string | undefined {
+  if (!savedClusterId || savedClusterId === server.clusterId()) return undefined;
+  const { datacenter } = server.context.config;
+  const isLinked =
+    membersOf(server.holder.state).some((name) => name !== datacenter) ||
+    areasOf(restored).length > 0 ||
+    dialledAddresses(server, restored).length > 0;
+  if (!isLinked) return undefined;
+  return `the backup is of another cluster, and this "${datacenter}" would be linked with other datacenters after the restore. To rebuild a lost datacenter, add -recover (?recover). To test a backup, restore it on new servers with -isolated`;
+}
+
 /** The addresses of other datacenters that the leader would dial with this state, each with its source. */
 export function dialledAddresses(
   { context: { config }, wan }: ServerParts,

@@ -14,11 +14,12 @@ import {
   snapshotSave,
 } from '../endpoints.js';
 import type { RestorePlan } from '../restore-plan.js';
+import { BeforeRestore } from './before-restore.js';
 import { importWait } from './import-wait.js';
 import { memberWait } from './member-wait.js';
 import { planRestore } from './plan-restore.js';
 import { restoreBlocker } from './restore-blocker.js';
-import { dialledAddresses, requireIsolable } from './restore-links.js';
+import { dialledAddresses, otherClusterRefusal, requireIsolable } from './restore-links.js';
 import { StateImages } from './state-images.js';
 
 /** Creates images of the whole replicated state, and restores them. */
@@ -41,7 +42,16 @@ export function snapshotServer(server: ServerParts): ServerModule {
     possibleMembers: () => server.use(dataLossServer).possibleMembers(),
     awaitMember: server.use(memberWait).awaitMember,
   };
-  const images = new StateImages(options);
+  const { dataDirectory } = context.config;
+  const directory = `${dataDirectory}/before-restore`;
+  const images = new StateImages({
+    ...options,
+    refusal: (restored, last) =>
+      last.isRecovery === true ? undefined : otherClusterRefusal(server, restored, last.clusterId),
+    beforeRestore: dataDirectory
+      ? new BeforeRestore({ ...context, owner: context.config, directory })
+      : undefined,
+  });
   // A plan has a receiver of its own, so that it cannot cancel a restore whose parts are arriving.
   const planned = new StateImages(options);
   // A backup goes through the log, where it would use up the space that is left for elections.
@@ -61,6 +71,7 @@ export function snapshotServer(server: ServerParts): ServerModule {
       election: federation.election,
       silent: federation.status()?.silent ?? [],
       dialled: dialledAddresses(server, rehearsal.state),
+      needsRecover: otherClusterRefusal(server, rehearsal.state, piece.clusterId) ?? '',
     };
     return [await planRestore(facts, paceOf(context.clock))];
   };

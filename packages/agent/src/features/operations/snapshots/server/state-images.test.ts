@@ -99,6 +99,30 @@ async function restore(
 
 describe('restoring a backup', () => {
   it.each([
+    [undefined, ['save', 'keep']],
+    ['OUTCOME_UNKNOWN', ['save', 'keep']],
+    ['DROPPED', ['save', 'discard']],
+    ['refusal', []],
+  ] as const)('with the failure %s, does %j to the present state', async (failure, expected) => {
+    const steps: string[] = [];
+    const step = (name: string) => async () => void steps.push(name);
+    const save = async () => {
+      steps.push('save');
+      return { result: { server: 'a', file: 'f' }, keep: step('keep'), discard: step('discard') };
+    };
+    const raft = {
+      status: () => ({ term: 1 }),
+      async restore() {
+        if (failure !== undefined && failure !== 'refusal') throw new RaftError(failure, 'failed');
+      },
+    } as unknown as StateImagesOptions['raft'];
+    const refusal = () => (failure === 'refusal' ? 'refused' : undefined);
+    const parts = { raft, refusal, beforeRestore: { save } };
+    await Promise.allSettled([restore(holderOf([set('a')]), holderOf([]), parts)]);
+    expect(steps).toEqual(expected);
+  });
+
+  it.each([
     ['OUTCOME_UNKNOWN', 'UNKNOWN_OUTCOME', 'may have been applied'],
     ['STOPPED', 'UNKNOWN_OUTCOME', 'may have been applied'],
     ['DROPPED', 'INTERNAL', 'was not restored'],

@@ -25,7 +25,12 @@ import { reduceFederation } from '../../../global/federation/reduce.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { isIsolated, setIsolated } from '../../../links/isolation/table.js';
 import { keepMachines } from '../../machines/keep-machines.js';
-import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
+import {
+  IMAGE_BYTES_MAX,
+  type ImagePiece,
+  type RestorePiece,
+  type RestoreResult,
+} from '../endpoints.js';
 import {
   dropForeignRuns,
   formerMembers,
@@ -35,12 +40,14 @@ import {
   moveNodes,
   standAlone,
 } from './adapt-backup.js';
+import type { BeforeRestore } from './before-restore.js';
 
 /** If no further part of an image arrives within this time, the restore is cancelled. */
 const PIECE_TIMEOUT_MS = 60_000;
 const CHUNK_BYTES = 65_536;
 /** The highest index that a restore keeps. It leaves 2^52 exact integers for later changes. */
 const INDEX_MAX = 2 ** 52;
+const NOTHING_SAVED: RestoreResult = { server: '', file: '' };
 
 export interface StateImagesOptions {
   readonly datacenter: string;
@@ -62,6 +69,10 @@ export interface StateImagesOptions {
   readonly possibleMembers: () => readonly string[];
   /** Gives these datacenters the time to become one of `possibleMembers`. */
   readonly awaitMember: (members: readonly string[]) => Promise<void>;
+  /** Returns why this adapted backup must not replace the state, if there is a reason. */
+  readonly refusal?: (restored: State, last: RestorePiece) => string | undefined;
+  /** Undefined on a server without a data directory. */
+  readonly beforeRestore?: Pick<BeforeRestore, 'save'> | undefined;
 }
 
 interface AdaptedImage {
@@ -119,10 +130,9 @@ export class StateImages {
   }
 
   /** Receives a part of an image. The last part replaces the state of every server. */
-  async take(piece: RestorePiece): Promise<Record<string, never>> {
+  async take(piece: RestorePiece): Promise<RestoreResult> {
     const pieces = this.#receive(piece);
-    if (pieces !== undefined) await this.#restore(pieces, piece);
-    return {};
+    return pieces === undefined ? NOTHING_SAVED : await this.#restore(pieces, piece);
   }
 
   /** Like {@link take}, but the last part only returns the state that would replace the present one. */
@@ -161,9 +171,22 @@ export class StateImages {
     return incoming.pieces;
   }
 
-  async #restore(pieces: Uint8Array[], last: RestorePiece): Promise<void> {
+  async #restore(pieces: Uint8Array[], last: RestorePiece): Promise<RestoreResult> {
+    const image = await this.#encode(pieces, last);
+    const saved = await this.#options.beforeRestore?.save(this.save(), last.isRecovery === true);
+    try {
+      await this.#install(image, last);
+    } catch (error) {
+      const mayBeApplied = error instanceof RequestError && error.code === 'UNKNOWN_OUTCOME';
+      await (mayBeApplied ? saved?.keep() : saved?.discard());
+      throw error;
+    }
+    await saved?.keep();
+    return saved?.result ?? NOTHING_SAVED;
+  }
+
+  async #install({ chunks, lowered, ...sums }: AdaptedImage, last: RestorePiece): Promise<void> {
     const { raft, holder, logger } = this.#options;
-    const { chunks, lowered, ...sums } = await this.#encode(pieces, last);
     // A restore that has waited for a member would undo a later one, and the isolation of that.
     if (last.id !== this.#newestId)
       throw new RequestError('INVALID', 'the snapshot was not restored: another restore has begun');
@@ -187,6 +210,9 @@ export class StateImages {
   /** Apart from `#restore`, so that this copy of the state is freed before Raft reads the next. */
   async #encode(pieces: Uint8Array[], last: RestorePiece): Promise<AdaptedImage> {
     const { state, lowered } = await this.#adapt(pieces, last);
+    const refusal = this.#options.refusal?.(state, last);
+    if (refusal !== undefined)
+      throw new RequestError('INVALID', `the snapshot was not restored: ${refusal}`);
     const chunks: Uint8Array[] = [];
     let sizeBytes = 0;
     let checksum = 0;
