@@ -12,6 +12,6 @@ bind_addr = "{{ GetPrivateIP }}"
 # The addresses or names of the servers:
 # retry_join = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
 
-# The file for this role from `konsul secure init -datacenter=dc1`, with the group konsul and the mode
-# 0640. Keep it outside /etc/konsul.d, where every JSON file counts as configuration.
+# The file for this role from `konsul secure init`, with the group konsul and the mode 0640. A server
+# needs konsul-dc1-server.json. Keep it outside /etc/konsul.d, where every JSON file counts as configuration.
 # security_file = "/etc/konsul/konsul-dc1-client.json"
