@@ -38,6 +38,15 @@ getent passwd konsul >/dev/null ||
 %post
 # The agent is neither started nor restarted: its role is unknown, and servers must restart in turn.
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || true; fi
+# The argument counts the installed versions, so it is above 1 for an upgrade.
+if [ "$1" -gt 1 ]; then
+  # Report a configuration that this release refuses, before a reboot does. konsul.env is no shell
+  # script, and this is its only variable that validation reads.
+  insecure=$(sed -n 's/^[[:space:]]*KONSUL_INSECURE[[:space:]]*=//p' /etc/konsul.d/konsul.env 2>/dev/null |
+    tail -n 1 | tr -d "\"'[:space:]")
+  KONSUL_INSECURE=$insecure /usr/bin/konsul validate -quiet /etc/konsul.d ||
+    echo 'konsul: this release refuses /etc/konsul.d. Correct it before the agent or the machine restarts.' >&2
+fi
 
 %preun
 # The argument counts the versions that remain, so it is 0 only for a removal.
