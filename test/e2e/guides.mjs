@@ -64,7 +64,11 @@ async function linkByGateways(directory, flags) {
 async function federateWithAgentTokens(directory) {
   const sites = await createGuideSites(directory);
   const [dc1, dc2] = sites;
-  const settings = [...settingsOf('access', 'Access control'), 'primary_datacenter = "dc1"'];
+  const settings = [
+    ...settingsOf('access', 'Access control'),
+    'primary_datacenter = "dc1"',
+    'insecure = true',
+  ];
   await dc1.startServer('web-1', settings);
   const [bootstrap] = commandsOf('access', 'The ');
   const token = secretIn(await dc1.typeUntilOk(bootstrap));

@@ -23,6 +23,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/test/campaign/tokens/tokens.test.ts',
   'packages/agent/test/client/applications.property.test.ts',
   'packages/agent/test/cures/{federations,joins,lost-servers,mirrors,names,registrations,restarts,restored-copy,restored-source,roots,services,sidecars}.test.ts',
+  'packages/agent/test/federation/acl-admission.test.ts',
   'packages/agent/test/federation/*write*.test.ts',
   'packages/agent/test/federation/global-{conditions,logins,rights}.test.ts',
   'packages/agent/test/federation/{explain-lost-primary,former-servers,kv-export,mirror-advice,removed-tokens,unheard-server}.test.ts',

@@ -30,7 +30,8 @@ export type BootstrapDecision =
  * Every server applies this rule to the same members, and so writes the same first Raft
  * configuration. Two different first configurations would be two clusters. So if one server expects
  * a different number of servers, or is configured to bootstrap alone, no server bootstraps the
- * cluster.
+ * cluster. Neither does any while only some have access control, since the others would serve all
+ * data without a token.
  */
 export function decideBootstrap(
   members: readonly PoolMember[],
@@ -38,6 +39,7 @@ export function decideBootstrap(
 ): BootstrapDecision {
   const founders: FoundingServer[] = [];
   const lostNames: string[] = [];
+  const names: { withAcl?: string; withoutAcl?: string } = {};
   for (const member of withoutFormerNames(members)) {
     if (member.status === 'left') continue;
     const tags = decodeServerTags(member.tags);
@@ -54,9 +56,16 @@ export function decideBootstrap(
         reason: `member ${member.name} expects ${tags.expectCount} servers, not ${expected.count}`,
       };
     }
+    names[tags.hasAcls ? 'withAcl' : 'withoutAcl'] ??= member.name;
     const address = formatEndpoint({ host: member.endpoint.host, port: tags.rpcPort });
     founders.push({ id: tags.id, address });
     if (member.status === 'failed') lostNames.push(member.name);
+  }
+  if (names.withAcl !== undefined && names.withoutAcl !== undefined) {
+    return {
+      type: 'refuse',
+      reason: `member ${names.withAcl} has access control, but ${names.withoutAcl} has none; give all servers the same security_file or block acl`,
+    };
   }
   if (founders.length < expected.count) return { type: 'wait', knownCount: founders.length };
   founders.sort((a, b) => (a.id < b.id ? -1 : 1));

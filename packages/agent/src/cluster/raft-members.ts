@@ -1,7 +1,8 @@
 import type { Configuration, MembershipChange, Raft } from '@konsul/raft';
-import { formatEndpoint } from '@konsul/runtime/internal';
+import { type Cancel, formatEndpoint } from '@konsul/runtime/internal';
 import { writtenFormat } from '../store/log-format.js';
 import { type Conditions, conditionOf } from '../telemetry/conditions.js';
+import { aclBlocker, missingAcl, serversOf } from './acl-admission.js';
 import type { AgentContext } from './agent-context.js';
 import { admissionBlocker } from './format-gate.js';
 import { clusterConflict } from './gossip/cluster-identity.js';
@@ -13,12 +14,14 @@ import type { ServerParts } from './server-module.js';
 
 /** How often the leader compares the Raft group with the LAN pool, even without an event. */
 const RECONCILE_INTERVAL_MS = 60_000;
+/** How often a server that seems to be kept out looks whether it has been added. */
+const ADMISSION_CHECK_MS = 1000;
 
 export interface RaftMembersOptions
   extends Pick<ServerParts, 'pruned' | 'isBelieved' | 'clusterId'> {
   readonly context: Pick<AgentContext, 'clock' | 'rng' | 'logger'> & {
     readonly conditions?: Conditions;
-    readonly config: Pick<AgentContext['config'], 'datacenter'>;
+    readonly config: Pick<AgentContext['config'], 'datacenter' | 'acl'>;
   };
   readonly lanServers: () => readonly PoolMember[];
   readonly raft: Raft<unknown>;
@@ -29,11 +32,13 @@ export interface RaftMembersOptions
 
 /**
  * While this server leads, keeps the members of the Raft group the same as the servers in the LAN
- * pool.
+ * pool. While it is kept out itself for lack of access control, reports that.
  */
 export class RaftMembers {
   readonly #options: RaftMembersOptions;
   readonly #work: LeaderWork;
+  #cancelCheck: Cancel | undefined;
+  #isStopped = false;
 
   constructor(options: RaftMembersOptions) {
     this.#options = options;
@@ -62,10 +67,25 @@ export class RaftMembers {
    */
   membersChanged(): void {
     this.#work.trigger();
+    this.#checkOwnAdmission();
   }
 
   stop(): void {
+    this.#isStopped = true;
+    this.#cancelCheck?.();
     this.#work.stop();
+  }
+
+  #checkOwnAdmission(): void {
+    if (this.#isStopped) return;
+    this.#cancelCheck?.();
+    const { context, raft, lanServers } = this.#options;
+    const { config, conditions, clock } = context;
+    const evidence = missingAcl({ config, raft, lanServers });
+    conditions?.replace('server-without-acl', evidence === undefined ? [] : [{ evidence }]);
+    if (evidence === undefined) return;
+    const check = (): void => this.#checkOwnAdmission();
+    this.#cancelCheck = clock.schedule(clock.nowMs() + ADMISSION_CHECK_MS, check);
   }
 
   async #level(): Promise<void> {
@@ -96,8 +116,12 @@ export class RaftMembers {
     const reader = { name: member.name, format: tags.logFormat };
     const conflict = clusterConflict([member], { datacenter, clusterId: clusterId() });
     const isNew = member.status === 'alive';
+    // A server that is in Raft stays: it has the data, and the quorum may need its vote.
+    const isInRaft = serversOf(raft.configuration()).some(({ id }) => id === tags.id);
+    const joiner = { name: member.name, hasAcls: tags.hasAcls };
     const reason =
       conflict?.reason ??
+      (isNew && !isInRaft ? aclBlocker(joiner, config.acl) : undefined) ??
       (isNew ? admissionBlocker(reader, writtenFormat(holder.state)) : undefined);
     if (reason !== undefined) {
       logger.error('a server is kept out of raft', { reason });
@@ -148,14 +172,6 @@ function withoutClones(
     if (!byId.has(tags.id) || addresses.get(tags.id) === address) byId.set(tags.id, member);
   }
   return byId.values();
-}
-
-function serversOf({
-  voters,
-  votersOutgoing,
-  learners,
-}: Configuration): readonly { id: string; address: string }[] {
-  return [...voters, ...votersOutgoing, ...learners];
 }
 
 /**

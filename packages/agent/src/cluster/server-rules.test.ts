@@ -80,6 +80,16 @@ describe('founding a cluster', () => {
     expect(decision).toEqual({ type: 'refuse', reason: 'member c expects 5 servers, not 3' });
   });
 
+  test('is refused while only some servers have access control', () => {
+    const guarded = ['a', 'b', 'c'].map((name) => server(name, { hasAcls: true }));
+    expect(decideBootstrap([server('open'), ...guarded], expected)).toEqual({
+      type: 'refuse',
+      reason: expect.stringContaining('a has access control, but open has none'),
+    });
+    const replica = server('replica', { isNonVoter: true });
+    expect(decideBootstrap([replica, ...guarded], expected).type).toBe('found');
+  });
+
   test('is refused if one server would found a cluster alone', () => {
     const decision = decideBootstrap([server('a'), server('b', { isBootstrap: true })], expected);
     expect(decision.type).toBe('refuse');

@@ -6,11 +6,16 @@ import type { ConfigInputs } from './load-config.js';
 /** Acts like `insecure = true`. Consul and release 0.10 refuse that key, but ignore the variable. */
 const INSECURE_VARIABLE = 'KONSUL_INSECURE';
 
-const GUIDE = '"Secure a running datacenter" in the guide to security (docs/guides/security.md)';
+/** The steps that secure a running cluster, and the reason to take them in order. */
+const LATER_STEPS = {
+  acl: '"Turn access control on or off" in docs/guides/access.md, since "deny" refuses every agent and program that has no token yet',
+  isServer:
+    '"Secure a running datacenter" in docs/guides/security.md, since a server that is secured alone loses its peers',
+} as const;
 
 /** A configuration that lets strangers in, although nobody has chosen that. */
 export interface OpenAccess {
-  readonly blamed: 'acl' | 'isServer';
+  readonly blamed: keyof typeof LATER_STEPS;
   /** The setting, as files spell it. */
   readonly key: string;
   readonly cause: string;
@@ -31,7 +36,7 @@ export function checkOpenAccess(
       `${cause}.`,
       `  For a new cluster, ${whenNew.join('\n  ')}`,
       `  For a running cluster, ${whenRunning}.`,
-      `  Then follow ${GUIDE}, since an agent that is secured alone is cut off from the others.`,
+      `  Then follow ${LATER_STEPS[blamed]}.`,
     ];
     findings.problem(blamed, key, lines.join('\n'));
   }

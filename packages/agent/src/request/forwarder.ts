@@ -70,6 +70,8 @@ export interface LeaderSource extends LeaderWatch {
   readonly isForOtherServer: () => boolean;
   /** Whether this server is cut off from the others, so that no leader is to be expected. */
   readonly isCutOff: () => boolean;
+  /** The likely reason why this server knows no leader, if there is a known one. */
+  readonly noLeaderReason: () => string | undefined;
 }
 
 interface RetryOptions {
@@ -230,7 +232,10 @@ export class Forwarder {
       if ('answer' in found) return await found.answer;
       news.listen();
       if (!isRepeatable(call.endpoint) && source.isForOtherServer()) throw NOT_SERVING;
-      if (found.leader === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
+      if (found.leader === undefined) {
+        const reason = source.noLeaderReason();
+        throw new RequestError('NO_LEADER', `No cluster leader${reason ? `: ${reason}` : ''}`);
+      }
       const server = { datacenter, ...found.leader };
       const watched = { leader: found.leader, watch: source, clock };
       return await whileLeading(watched, call, (how) => this.#peers.send(call, server, how));

@@ -8,7 +8,7 @@ import { readFormat } from '../config-format.js';
 /** `validate`. Source: Consul's command of that name. */
 export const validate: CliCommand = {
   usage: '[options] FILE_OR_DIRECTORY...',
-  help: 'Checks configuration files without starting an agent. The files are merged as the agent would merge them, so together they must form a complete configuration.',
+  help: 'Checks configuration files without starting an agent. The files are merged as the agent would merge them, so together they must form a complete configuration. It does not see the flags of an agent. Give it the environment of the agent, since it reads KONSUL_INSECURE.',
   flags: [
     ...valueFlags({
       'config-format': 'Format of all files, whatever their names: json, hcl or yaml.',

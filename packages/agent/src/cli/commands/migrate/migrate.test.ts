@@ -51,6 +51,27 @@ test('the check names Envoy, legacy tokens, idle entries and refused keys of the
   });
 });
 
+test('the check names an open server port and a missing default policy, and still lists the rest', async () => {
+  const problemsOf = async (hcl: string, env = {}): Promise<readonly string[]> => {
+    const host = Object.assign(consulWith(consulSnapshot([])), { env });
+    host.files['c.hcl'] = `server = true, ${hcl}`;
+    const { stdout } = await host.run('migrate', 'check', '-format=json', 'c.hcl');
+    const { Problems, Notes } = JSON.parse(stdout);
+    return [...Problems, ...Notes.filter((note: string) => note.includes('two servers'))];
+  };
+  const port = expect.stringMatching(/^server: .*Before the move, .*KONSUL_INSECURE=true/);
+  expect(await problemsOf('bootstrap_expect = 2, acl { enabled = true }')).toEqual([
+    expect.stringMatching(/^acl.default_policy: .*write default_policy = "allow"/),
+    port,
+    expect.stringContaining('two servers survive no failure'),
+  ]);
+  expect(await problemsOf('auto_config { enabled = true }')).toEqual([
+    expect.stringContaining('auto_config'),
+    port,
+  ]);
+  expect(await problemsOf('datacenter = "dc1"', { KONSUL_INSECURE: 'true' })).toEqual([]);
+});
+
 test('the check and validate warn of a cache_max_age that would end old DNS answers early', async () => {
   const host = consulWith(consulSnapshot([]));
   host.files['c.hcl'] = 'data_dir = "d"\ndns_config { use_cache = true, cache_max_age = "5m" }';

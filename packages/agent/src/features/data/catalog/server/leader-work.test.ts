@@ -7,6 +7,7 @@ import { stillClock } from '../../../../../test/support/still-clock.js';
 import type { PoolMember, PoolMemberStatus } from '../../../../cluster/gossip/pool-member.js';
 import { PrunedMembers } from '../../../../cluster/gossip/pruned-members.js';
 import { RaftMembers, type RaftMembersOptions } from '../../../../cluster/raft-members.js';
+import { defaultSettings } from '../../../../config/defaults.js';
 import type { CommandResult } from '../../../../store/command-failure.js';
 import { allOf } from '../../../../store/filtered.js';
 import { StateHolder } from '../../../../store/state-holder.js';
@@ -69,6 +70,7 @@ class FakeConsensus {
 }
 
 let clock: VirtualClock;
+let acl: typeof defaultSettings.acl;
 let consensus: FakeConsensus;
 let members: PoolMember[];
 let pruned: PrunedMembers;
@@ -81,7 +83,8 @@ beforeEach(() => {
   members = [server(LEADER, '10.0.0.1')];
   pruned = new PrunedMembers(clock);
   restores = { count: 0, announcedCount: 0 };
-  const config = { datacenter: 'dc1', nodeName: LEADER, tombstoneTtlMs: 60_000 };
+  acl = { ...defaultSettings.acl };
+  const config = { datacenter: 'dc1', nodeName: LEADER, tombstoneTtlMs: 60_000, acl };
   const context = {
     config,
     clock,
@@ -147,6 +150,33 @@ describe('a leader', () => {
     duties.begin();
     await settled();
     expect(consensus.changes).toMatchObject([{ id: 'id-new' }, { id: 'id-known' }]);
+  });
+
+  test.each([
+    { isEnabled: true, defaultPolicy: 'deny', added: ['id-guarded'] },
+    { isEnabled: true, defaultPolicy: 'allow', added: ['id-open', 'id-guarded'] },
+    { isEnabled: false, defaultPolicy: 'deny', added: ['id-open', 'id-guarded'] },
+  ])('admits a server without access control unless it denies: %j', async ({ added, ...own }) => {
+    Object.assign(acl, own);
+    members.push(server('open', '10.0.0.2'), serverMember('guarded', { hasAcls: true }));
+    duties.begin();
+    await settled();
+    expect(consensus.changes).toMatchObject(added.map((id) => ({ id })));
+  });
+
+  test('that denies still follows a server in Raft that has no access control', async () => {
+    members.push(server('b', '10.0.0.2'));
+    duties.begin();
+    await settled();
+    Object.assign(acl, { isEnabled: true, defaultPolicy: 'deny' });
+    members[1] = server('b', '10.0.0.3');
+    duties.memberChanged();
+    await settled();
+    expect(consensus.changes.at(-1)).toMatchObject({ type: 'set-address', id: 'id-b' });
+    members[1] = server('b', '10.0.0.3', { status: 'left' });
+    duties.memberChanged();
+    await settled();
+    expect(consensus.removed).toEqual(['id-b']);
   });
 
   test('does not admit a member that falsely claims to be a server, and does not replace a real server by it', async () => {
