@@ -124,6 +124,7 @@ const TESTS = [
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],
   ['upgrade', 5, 'an upgrade and a downgrade of two datacenters, while clients write'],
+  ['upgrade-and-back', 3, 'open and secured servers are upgraded, rolled back and upgraded again'],
   ['zones', 3, 'six servers in three zones lose voters and a zone, and newer ones take over'],
 ];
 

@@ -62,9 +62,9 @@ export class Writers {
     await Promise.all(this.#loops);
   }
 
-  /** Checks that each datacenter has its own acknowledged writes, and all global ones. */
-  async checkAll() {
-    for (const reader of this.#agents) {
+  /** Checks that the datacenter of each reader has its own acknowledged writes, and all global ones. */
+  async checkAll(readers = this.#agents) {
+    for (const reader of readers) {
       await eventually(`${reader.name} has every write`, async () => {
         const held = new Set(await reader.get('/v1/kv/?keys'));
         const lost = this.#acknowledged.filter(
@@ -76,6 +76,8 @@ export class Writers {
         );
       });
     }
-    console.log(`all ${this.#acknowledged.length} acknowledged writes are there after a restart`);
+    console.log(
+      `of ${this.#acknowledged.length} acknowledged writes, ${readers.length} readers miss none`,
+    );
   }
 }

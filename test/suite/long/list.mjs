@@ -120,6 +120,7 @@ const REAL_TIME = [
   'npm run e2e -- secure-federation',
   'npm run e2e -- secure-later',
   'npm run e2e -- secure-move',
+  'npm run e2e -- upgrade-and-back',
   'npm run e2e -- rotation',
   'npm run e2e -- machines',
   'npm run e2e -- large-values',
