@@ -56,6 +56,8 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
       return token?.isLocal === true ? '' : secretId;
     },
     mayBeOwn(secretId) {
+      // Every datacenter has this one, and it is no secret.
+      if (secretId === anonymousToken.secretId) return false;
       const state = options.state();
       const isKnown = [state, viewOf(options, secretId)].some(
         (one) => tokensOf(one).bySecret(secretId) !== undefined,
