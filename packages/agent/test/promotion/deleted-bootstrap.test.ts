@@ -49,7 +49,12 @@ function withSecondManager(
         for (const name of federation.namesIn(...datacenters)) {
           for (const path of ['/v1/acl/token/self', '/v1/kv/a', '/v1/agent/self']) {
             const { status, text } = await federation.agent(name).request('GET', path);
-            expect([name, path, status, text]).toEqual([name, path, 403, expect.stringMatching(/ACL not found$/)]);
+            expect([name, path, status, text]).toEqual([
+              name,
+              path,
+              403,
+              expect.stringMatching(/ACL not found$/),
+            ]);
           }
         }
       },
@@ -152,7 +157,8 @@ describe('a deleted bootstrap token', () => {
       await manager('dc2').ok('PUT operator/federation/promote?epoch=1');
       await federation.sleep(2000);
       const { State } = await manager('dc2').ok<api.FederationStatus>('GET operator/federation');
-      if (State !== 'open') await manager('dc2').ok('PUT operator/federation/promote?epoch=1&without=silent');
+      if (State !== 'open')
+        await manager('dc2').ok('PUT operator/federation/promote?epoch=1&without=silent');
       heal();
       await federation.sleep(3 * UPKEEP_MS);
       await scene.expectRefused('dc1', 'dc2');
@@ -182,7 +188,8 @@ describe('a deleted bootstrap token', () => {
       name === 'dc2-server2' ? `acl { tokens { initial_management = "${NEXT}" } }` : '';
     return withSecondManager({ serverCount: 3, config }, async (scene) => {
       const { federation, manager, path, bootstrap } = scene;
-      const explanation = async () => JSON.stringify(await manager('dc2').ok('GET internal/explain/dc2'));
+      const explanation = async () =>
+        JSON.stringify(await manager('dc2').ok('GET internal/explain/dc2'));
       expect(await explanation()).not.toContain('bootstrap-token-deleted');
       await manager('dc1').ok(`DELETE ${path}`);
       await federation.sleep(UPKEEP_MS);
@@ -215,7 +222,7 @@ test.each(SEEDS)(
       const { federation, manager, path, until, at, crash } = scene;
       await scene.untilVoters(...federation.datacenters);
       const { Epoch } = await manager('dc1').ok<api.FederationStatus>('GET operator/federation');
- await manager('dc1').ok(`PUT operator/federation/remove?name=dc4&epoch=${Epoch}`);
+      await manager('dc1').ok(`PUT operator/federation/remove?name=dc4&epoch=${Epoch}`);
       const startEmpty = await destroy(scene, 'dc4');
       await manager('dc1').ok(`DELETE ${path}`);
 

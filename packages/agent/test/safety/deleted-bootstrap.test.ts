@@ -5,7 +5,10 @@ import {
   deletedBootstrap,
   isDeletedBootstrap,
 } from '../../src/features/access/acl/deleted-bootstrap.js';
-import { caSignForMember, caSignIntermediate } from '../../src/features/mesh/authority/endpoints.js';
+import {
+  caSignForMember,
+  caSignIntermediate,
+} from '../../src/features/mesh/authority/endpoints.js';
 import type { RootSigningCall } from '../../src/features/mesh/authority/messages.js';
 import type { AuthorityOptions } from '../../src/features/mesh/authority/server/authority-options.js';
 import { KeySearch } from '../../src/features/mesh/authority/server/key-search.js';
