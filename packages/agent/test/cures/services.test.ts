@@ -1,5 +1,7 @@
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { inFederation, type Scenario } from '../federation/simulated-calls.js';
+import { hostAt } from '../support/agent-commands.js';
+import { consulSnapshot } from '../support/consul-snapshot.js';
 import { cure } from './operator.js';
 
 const at = 'dc1-client1';
@@ -94,4 +96,21 @@ test('a datacenter without a majority recovers', () =>
     await scenario.federation.sleep(30_000);
     const steps = [{ command: 'konsul cluster recover', at: server, more: ['-yes'] }];
     await cure(scenario, { cause: 'no-leader', at: server, name: 'dc1', steps });
+  }));
+
+test('an auth method from Consul gets its audience', () =>
+  inFederation({ datacenters: ['dc1'], acl: true }, async (scenario) => {
+    const Config = { OIDCDiscoveryURL: 'https://issuer.example' };
+    const server = scenario.federation.agent('dc1');
+    const host = hostAt(server, scenario.federation.world.clock.wallMs());
+    host.files['c.snap'] = consulSnapshot([[27, { Name: 'ci', Type: 'jwt', Config }]]);
+    expect(await host.run('snapshot', 'import', 'c.snap')).toMatchObject({ code: 0 });
+    const more = ['-name=ci', '-config=@config.json'];
+    const files = { 'config.json': JSON.stringify({ ...Config, BoundAudiences: ['konsul'] }) };
+    await cure(scenario, {
+      cause: 'audience-missing',
+      at: server.name,
+      name: 'dc1',
+      steps: [{ command: 'konsul acl auth-method update', at: server.name, more, files }],
+    });
   }));
