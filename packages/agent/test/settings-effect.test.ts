@@ -121,6 +121,8 @@ test('every setting is read by the agent, or its key says why it has no effect',
   const unread = unreadPaths(program, settings);
   // The agent reads these as `listeners.grpc` and `listeners.grpcTls`; see `xds-settings.test.ts`.
   const resolved = ['ports.grpc', 'ports.grpcTls'];
+  // It has its effect while the configuration is loaded; see `open-access.test.ts`.
+  const loading = ['isInsecure'];
   const idle = new Set(idlePaths(agentKeys).filter((path) => settings.has(path)));
-  expect(unread.sort()).toEqual([...idle, ...resolved].sort());
+  expect(unread.sort()).toEqual([...idle, ...resolved, ...loading].sort());
 });
