@@ -2,7 +2,12 @@
 import type * as api from '@konsul/client/api';
 import { describe, expect, test } from 'vitest';
 import { LOCK_FLAGS } from '../../src/features/data/kv/global-lock-table.js';
-import { type DatacenterCalls, inFederation } from '../federation/simulated-calls.js';
+import {
+  type DatacenterCalls,
+  inFederation,
+  startScenario,
+} from '../federation/simulated-calls.js';
+import { spareServer } from '../life-cycle/spare-servers.js';
 import { VOTER, WITNESS, withElections } from './elected-federation.js';
 
 const KEY = 'global/cron';
@@ -96,16 +101,19 @@ describe('a global lock', () => {
     let backup: Uint8Array = new Uint8Array(0);
     await inFederation({ datacenters: ['dc1'], acl: false }, async ({ dc1 }) => {
       await isHeld(dc1, `acquire=${A}`);
-      // A copy without global data of its own would join the federation.
-      await dc1.ok('PUT kv/global/data', 'x');
       backup = (await dc1.ask('GET snapshot')).bytes;
     });
-    await inFederation({ acl: false }, async ({ federation, dc1, dc2, until }) => {
-      await dc1.ok('PUT operator/federation/remove?name=dc2&epoch=1');
-      await until(async () => (await dc2.ask(`GET global/lock/${KEY}`)).status === 400);
-      await dc2.ok('PUT snapshot?recover', backup);
-      await federation.sleep(11_000);
-      await lockBySession(dc2, KEY);
+    const scenario = await startScenario({ datacenters: ['dc1'], acl: false });
+    // A datacenter that names another primary would grant no lock before it has joined.
+    const hcl = 'primary_datacenter = ""';
+    const spare = { name: 'copy', datacenter: 'dc2', address: '10.9.0.1', hcl, acl: false };
+    const start = await spareServer(scenario, spare);
+    await scenario.federation.run(async () => {
+      const copy = await start();
+      await copy.ok('PUT snapshot?recover', backup);
+      expect((await copy.ask(`GET global/lock/${KEY}`)).status).toBe(400);
+      await scenario.federation.sleep(11_000);
+      await lockBySession(copy, KEY);
     });
   });
 
