@@ -138,6 +138,7 @@ export async function writeIntentions(visitor, { servers: [agent] }) {
   await checkPage(visitor, 'intention-form');
   await visitor.fill('Destination', 'billing');
   await visitor.press('Create');
+  await page.getByRole('form', { name: 'New intention' }).waitFor({ state: 'detached' });
   await page.getByRole('cell', { name: 'Checkout' }).waitFor();
   await checkPage(visitor, 'intentions');
   const colours = await page

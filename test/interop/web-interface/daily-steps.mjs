@@ -94,6 +94,8 @@ export async function allowConnection(visitor, { servers: [agent] }) {
   await visitor.confirm('Allow');
   await visitor.sees('web may connect to db.');
   await visitor.page.unroute(isExact);
+  // The list follows up to a second later, and a deletion is based on its row.
+  await visitor.page.locator('tbody .rule.allow').waitFor();
   await visitor.confirm('Delete');
   await visitor.sees('web may not connect to db.');
   await visitor.confirm('Allow');

@@ -131,5 +131,8 @@ export async function meetReadOnlyKeys(visitor, { servers: [agent, oregon] }) {
   await visitor.turnTo('keys/notes-kept');
   await visitor.sees('Your token may not change this key.');
   assert.equal(await buttonCount(visitor, 'Delete'), 0);
+  await visitor.turnTo('history/global/limit');
+  await visitor.sees('You may not see this.');
+  assert.equal(await buttonCount(visitor, 'Undo'), 0);
   await visitor.logIn(ROOT);
 }

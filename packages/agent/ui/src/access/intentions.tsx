@@ -32,7 +32,9 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
   const action = useAction();
   const all = live.value ?? [];
   const remove = (one: api.Intention): JSX.Element => (
+    // The key closes the question after a write, so that no unseen rule is deleted.
     <Confirmed
+      key={one.ModifyIndex}
       label="Delete"
       onConfirm={() => action.run(() => changeIntention(one, one, 'delete'))}
     >

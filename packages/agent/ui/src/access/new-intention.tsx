@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useOnce, useSettled } from '../data/once';
+import { useUnsaved } from '../data/unsaved';
 import { Field } from '../parts/controls';
 import { Form } from '../parts/form';
 import { Mark } from '../parts/mark';
@@ -21,6 +22,7 @@ export function NewIntention({ intentions, onClose }: NewIntentionProps): JSX.El
   const [destination, setDestination] = useState('');
   const [description, setDescription] = useState('');
   const [action, setAction] = useState<'allow' | 'deny'>('allow');
+  useUnsaved(source !== '' || destination !== '' || description !== '');
   const { value: services } = useOnce(async (signal) =>
     Object.keys(await client.call('GET /v1/catalog/services', { query: { stale: true }, signal })),
   );

@@ -102,7 +102,9 @@ function Value({ name, isNew, present }: ValueProps): JSX.Element {
                 </button>
               )}
               {present !== undefined && (
+                // The key closes the question after a write, so that no unseen value is deleted.
                 <Confirmed
+                  key={present.ModifyIndex}
                   label="Delete"
                   onConfirm={() => write({ before: present, value: undefined })}
                 >

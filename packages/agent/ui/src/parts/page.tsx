@@ -64,7 +64,7 @@ export function Freshness({ live }: { readonly live: Live<unknown> }): JSX.Eleme
         </p>
       );
     }
-    if (isDenied(error)) return <Denied reason={reasonOf(error)} />;
+    if (isDenied(error)) return <Denied reason={reasonOf(error)}>{age}</Denied>;
     return (
       <p class="notice" role="alert">
         <Mark tone="bad" href={linkTo('now')}>
@@ -101,11 +101,17 @@ export function Freshness({ live }: { readonly live: Live<unknown> }): JSX.Eleme
 }
 
 /** The notice for things that the caller may not see. */
-export function Denied({ reason }: { readonly reason: string }): JSX.Element {
+export function Denied({
+  reason,
+  children,
+}: {
+  readonly reason: string;
+  readonly children?: ComponentChildren;
+}): JSX.Element {
   return (
     <p class="notice">
       You may not see this. <a href={linkTo('log-in')}>Log in</a> with a token that has the
-      permission.
+      permission.{children}
       <span class="small">{reason}</span>
     </p>
   );
