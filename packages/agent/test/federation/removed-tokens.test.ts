@@ -82,3 +82,15 @@ test('a removed datacenter does not send its tokens to the primary that its file
       text: expect.stringContaining('"dc1" is outside the federation'),
     });
   }));
+
+test('a removed datacenter gets no local token, and answers the anonymous one', () =>
+  inFederation({ acl: true, topology: 'areas' }, async (scenario) => {
+    const { dc1 } = scenario;
+    await scenario.inSync();
+    await removeDc2(scenario);
+    const { SecretID } = await dc1.ok<{ SecretID: string }>('PUT acl/token', { Local: true });
+    for (const line of ['GET acl/token/self?dc=dc2', 'POST acl/logout?dc=dc2'])
+      expect((await dc1.as(SecretID).ask(line)).text, line).toContain(WITHHELD);
+    for (const token of [SecretID, 'anonymous'])
+      await dc1.as(token).ok('GET catalog/services?dc=dc2');
+  }));

@@ -112,29 +112,26 @@ export class ExitRule {
     const isUnknown =
       this.#routeWithoutTokens(call) !== undefined &&
       authorizer.mayBeOwn?.(call.options.token) === false;
-    // A follower that lags would take a new token of this datacenter for one of the other. Without a
-    // leader it cannot tell, and the call goes on, since nobody can make a token then.
+    // A follower that lags would take a new token of this datacenter for one of the other. If it cannot
+    // catch up, the call goes on, since the other's tokens must also work while there is no leader.
     return isUnknown ? isCurrent().then(() => this.#pass(call, send)) : this.#pass(call, send);
   }
 
   #pass(call: Call, send: SendFar): Promise<Answer> {
+    const refusal = this.#secretGap(call);
+    if (refusal !== undefined)
+      return Promise.reject(new RequestError('DENIED', `Permission denied: ${refusal}`));
     const token = this.#tokenAbroad(call);
     // A restarted server holds calls while it replays its log, so it learns of areas and tokens later.
     const isOutdated = (): boolean =>
       isTenant(this.#options.state(), call.options.datacenter) ||
-      (this.#overviewGap(call) ?? this.#keyGap(call)) !== undefined ||
+      (this.#overviewGap(call) ?? this.#keyGap(call) ?? this.#secretGap(call)) !== undefined ||
       this.#tokenAbroad(call) !== token;
     const recheck: Recheck = () => (isOutdated() ? this.send(call, send) : undefined);
     const leaving = call.with({ token, node: '' });
     const route = token === WITHHELD_TOKEN ? this.#routeWithoutTokens(call) : undefined;
     if (route === undefined) return send(leaving, recheck);
     const advice = withheldText(route);
-    // Reads of access control name tokens by their secrets.
-    if (
-      call.endpoint.name.startsWith('ACL.') &&
-      Buffer.from(call.body).includes(call.options.token)
-    )
-      return Promise.reject(new RequestError('DENIED', `Permission denied: ${advice}`));
     return send(leaving, recheck).catch((error: unknown) => {
       const isDenied = error instanceof RequestError && error.code === 'DENIED';
       throw isDenied && !error.detail.includes(advice)
@@ -143,13 +140,20 @@ export class ExitRule {
     });
   }
 
-  /** Says why an overview must not take its token through a relay, which would see it. */
+  /** Says why a call must not take its token through a relay, which would see it. */
   relayRefusal(call: Call, relay: string): string | undefined {
-    const { datacenter } = call.options;
-    if (relay === datacenter || !isGuardedOverview(call)) return undefined;
+    const { datacenter, token } = call.options;
+    if (relay === datacenter) return undefined;
     const path = this.#options.relays.pathsTo(datacenter).find(([first]) => first === relay);
-    const route = path && this.#trust.untrustedRoute(path);
-    return route && leftOutText(route);
+    if (path === undefined) return undefined;
+    if (isGuardedOverview(call)) {
+      const route = this.#trust.untrustedRoute(path);
+      return route && leftOutText(route);
+    }
+    if (token === WITHHELD_TOKEN || !isGuardedCall(call) || !this.#hasOwnToken(call))
+      return undefined;
+    const route = this.#trust.untrustedRelays(path);
+    return route && withheldText(route);
   }
 
   /**
@@ -200,18 +204,25 @@ export class ExitRule {
     const { token } = call.options;
     const leaving = authorizer.tokenAbroad?.(token) ?? token;
     if (leaving === '' || this.#routeWithoutTokens(call) === undefined) return leaving;
-    return authorizer.mayBeOwn?.(token) === true ? WITHHELD_TOKEN : leaving;
+    return this.#hasOwnToken(call) ? WITHHELD_TOKEN : leaving;
   }
 
-  /**
-   * The route of a call that must not carry a token of this datacenter. A relayed call was judged
-   * where it began. The federation's own calls keep their token, or nobody could federate.
-   */
-  #routeWithoutTokens({ endpoint, options }: Call): UntrustedRoute | undefined {
-    const { token, datacenter, route = [] } = options;
-    if (token === '' || route.length > 0 || endpoint.name.startsWith('Federation.'))
-      return undefined;
-    return this.#trust.routeWithoutTokens(datacenter);
+  #hasOwnToken({ options }: Call): boolean {
+    return this.#options.authorizer.mayBeOwn?.(options.token) === true;
+  }
+
+  /** The route of a call that must not carry a token of this datacenter. */
+  #routeWithoutTokens(call: Call): UntrustedRoute | undefined {
+    if (!isGuardedCall(call)) return undefined;
+    return this.#trust.routeWithoutTokens(call.options.datacenter);
+  }
+
+  /** Reads of access control name tokens by their secrets, so no placeholder can protect those. */
+  #secretGap(call: Call): string | undefined {
+    if (!call.endpoint.name.startsWith('ACL.')) return undefined;
+    const route = this.#routeWithoutTokens(call);
+    if (route === undefined || !this.#hasOwnToken(call)) return undefined;
+    return Buffer.from(call.body).includes(call.options.token) ? withheldText(route) : undefined;
   }
 
   #overviewGap(call: Call): string | undefined {
@@ -222,8 +233,7 @@ export class ExitRule {
 
   /** A gossip key stays with its token: the other datacenter would refuse the change, and still know the key. */
   #keyGap(call: Call): string | undefined {
-    if (call.endpoint.name !== KEYRING_ENDPOINT) return undefined;
-    if (this.#options.authorizer.mayBeOwn?.(call.options.token) !== true) return undefined;
+    if (call.endpoint.name !== KEYRING_ENDPOINT || !this.#hasOwnToken(call)) return undefined;
     const route = this.#routeWithoutTokens(call);
     return route && leftOutText(route);
   }
@@ -236,6 +246,14 @@ export class ExitRule {
 /** Whether an endpoint only looks names up. Reads of access control name tokens by their secrets. */
 function isLookup({ kind, name }: Endpoint): boolean {
   return kind === 'read' ? !name.startsWith('ACL.') : name === 'PreparedQuery.Execute';
+}
+
+/**
+ * Whether the token of a call depends on its route. A relayed call was judged where it began. The
+ * federation's own calls keep their token, or nobody could federate.
+ */
+function isGuardedCall({ endpoint, options: { token, route = [] } }: Call): boolean {
+  return token !== '' && route.length === 0 && !endpoint.name.startsWith('Federation.');
 }
 
 /**

@@ -35,16 +35,16 @@ export class TokenTrust {
     this.#options = options;
   }
 
-  /**
-   * The route to a datacenter that must not get this one's tokens. A member gets them through any
-   * relay, and so does the primary that this datacenter has yet to join, since neither works without.
-   */
+  /** The route to a datacenter that must not get this one's tokens. */
   routeWithoutTokens(datacenter: string): UntrustedRoute | undefined {
-    const { state, primaryDatacenter } = this.#options;
-    const members = membersOf(state());
-    const isJoining = members.length === 0 && !removalsOf(state()).isSelfRemoved;
-    if (isJoining && datacenter === primaryDatacenter) return undefined;
-    return members.includes(datacenter) ? undefined : this.untrustedRouteTo(datacenter);
+    return this.#takesAnyRoute(datacenter) ? undefined : this.untrustedRouteTo(datacenter);
+  }
+
+  /** Judges only the relays of a path, whose target is trusted on another route. */
+  untrustedRelays(path: readonly string[]): UntrustedRoute | undefined {
+    const target = path.at(-1) ?? '';
+    const route = this.#takesAnyRoute(target) ? undefined : this.untrustedRoute(path.slice(0, -1));
+    return route && { ...route, target };
   }
 
   /** The best route to a datacenter, if it has routes and none of them is trusted. */
@@ -73,6 +73,17 @@ export class TokenTrust {
       .find((name) => !members.includes(name) && !(name === first && isFirstTrusted));
     if (untrusted === undefined) return undefined;
     return { target: path.at(-1) ?? first, first, untrusted, hasArea: area !== undefined };
+  }
+
+  /**
+   * A member gets the tokens through any relay, and so does the primary that this datacenter has yet
+   * to join, since neither works without.
+   */
+  #takesAnyRoute(datacenter: string): boolean {
+    const { state, primaryDatacenter } = this.#options;
+    const members = membersOf(state());
+    const isJoining = members.length === 0 && !removalsOf(state()).isSelfRemoved;
+    return isJoining ? datacenter === primaryDatacenter : members.includes(datacenter);
   }
 }
 
