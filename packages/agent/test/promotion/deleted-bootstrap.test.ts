@@ -113,15 +113,19 @@ describe('a deleted bootstrap token', () => {
     });
   });
 
-  test('stays deleted if the datacenter that deletes it is configured with another', () => {
-    const config: FederationOptions['config'] = ({ datacenter }) =>
-      datacenter === 'dc2' ? `acl { tokens { initial_management = "${NEXT}" } }` : '';
-    return withSecondManager({ config }, async (scene) => {
-      await scene.manager('dc2').ok(`DELETE ${scene.path}`);
-      await scene.federation.sleep(UPKEEP_MS);
-      await scene.expectRefused('dc1', 'dc2');
-    });
-  });
+  test.each(['Initial Management Token', 'Master Token'])(
+    'stays deleted if the datacenter that deletes it is configured with another (%s)',
+    (Description) => {
+      const config: FederationOptions['config'] = ({ datacenter }) =>
+        datacenter === 'dc2' ? `acl { tokens { initial_management = "${NEXT}" } }` : '';
+      return withSecondManager({ config }, async (scene) => {
+        await scene.manager('dc2').ok(`PUT ${scene.path}`, { Description, ...MANAGER });
+        await scene.manager('dc2').ok(`DELETE ${scene.path}`);
+        await scene.federation.sleep(UPKEEP_MS);
+        await scene.expectRefused('dc1', 'dc2');
+      });
+    },
+  );
 
   test.each(SEEDS)('is not brought back by an update at the same moment (seed %i)', (seed) =>
     withSecondManager({ seed, serverCount: 3 }, async (scene) => {

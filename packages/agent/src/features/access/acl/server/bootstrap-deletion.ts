@@ -16,6 +16,9 @@ import type { AccessorInput, TokenUpdate } from '../token-commands.js';
 import { INITIAL_DESCRIPTION } from '../upkeep.js';
 import { tokenDelete, tokenUpdate } from '../write-endpoints.js';
 
+/** An imported token keeps the description that an older release of Consul gave it. */
+const DESCRIPTIONS: readonly string[] = [INITIAL_DESCRIPTION, 'Master Token'];
+
 export interface BootstrapDeletion extends ServerModule {
   readonly callRule: CallRule;
 }
@@ -29,7 +32,7 @@ export function bootstrapDeletion({ context, holder }: ServerParts): BootstrapDe
   // The description counts, too, because the files of other servers may name another secret.
   const isBootstrap = (token: AclToken): boolean =>
     token.secretId === context.config.acl.tokens.initialManagement ||
-    (!token.isLocal && token.description === INITIAL_DESCRIPTION) ||
+    (!token.isLocal && DESCRIPTIONS.includes(token.description)) ||
     isDeletedBootstrap(token);
 
   const mark = async (
