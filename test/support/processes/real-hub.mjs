@@ -109,9 +109,11 @@ async function createSite({
 async function federate(sites, joins) {
   const [hub, ...spokes] = sites;
   await Promise.all(sites.map(({ agent }) => agent.start()));
+  // Outside a federation, the token that all sites share needs the areas' trust.
+  const area = { UseTLS: true, ...(joins ? {} : { TokenInOverviews: true }) };
   const link = (site, peer, more) =>
     eventually(`an area at ${site.name}`, () =>
-      site.agent.post('/v1/operator/area', { PeerDatacenter: peer.name, UseTLS: true, ...more }),
+      site.agent.post('/v1/operator/area', { PeerDatacenter: peer.name, ...area, ...more }),
     );
   for (const spoke of spokes) {
     await link(hub, spoke, { RelayTo: ['*'] });
