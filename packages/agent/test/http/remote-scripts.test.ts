@@ -98,7 +98,7 @@ test.each<[string, Call]>([
 });
 
 test.each<[string, Call]>([
-  ['on loopback', { socket: { remoteAddress: '127.0.0.1', localAddress: '127.0.8.2' } }],
+  ['on loopback', { socket: { remoteAddress: '127.0.0.1', localAddress: '127.0.0.2' } }],
   ['on the loopback of IPv6', { socket: { remoteAddress: '::1', localAddress: '::1' } }],
   ["at the agent's own address", { socket: { remoteAddress: OWN, localAddress: OWN } }],
   ['at a Unix socket', { socket: { destroyed: false } }],
