@@ -1,4 +1,6 @@
 // A backup of another cluster needs -recover where it would reach other datacenters.
+import { createHash } from 'node:crypto';
+import { writeFileAtomically } from '@konsul/runtime';
 import { expect, test } from 'vitest';
 import { rebuild } from '../cures/rebuild.js';
 import { inFederation, type Scenario, startScenario } from '../federation/simulated-calls.js';
@@ -7,6 +9,7 @@ import { withBackup } from './backup-commands.js';
 import { withElections } from './elected-federation.js';
 
 const SAVED = '/data/before-restore';
+const MIB = 1024 * 1024;
 const REFUSAL = /the backup is of another cluster, .* add -recover/;
 const LONE = { datacenters: ['dc1'], topology: 'areas', acl: false } as const;
 
@@ -118,3 +121,24 @@ test.each(['', ' -isolated'])('restore%s needs -recover if the state cannot be s
     expect(await dc1.key('later')).toBeUndefined();
   }),
 );
+
+test('the saved state does not take the disk space that the Raft log needs for the restore', () =>
+  inFederation({ ...LONE, world: { disk: { capacityBytes: 64 * MIB } } }, async (scenario) => {
+    const { federation, dc1 } = scenario;
+    // The restore fills over half of the log's segment, so the log creates another one of 16 MiB.
+    for (let count = 0; count < 10; count += 1) {
+      const incompressible = createHash('shake256', { outputLength: MIB / 2 }).update(`${count}`);
+      await dc1.ok(`PUT kv/${count}`, incompressible.digest());
+    }
+    const { bytes } = await dc1.ask('GET snapshot');
+    const disk = federation.world.disk('dc1-server1').session();
+    const freeBytes = (await disk.freeBytes?.('/data')) ?? expect.unreachable();
+    await writeFileAtomically(disk, '/data', 'filler', new Uint8Array(freeBytes - 18 * MIB));
+
+    const refused = await dc1.ask('PUT snapshot', bytes);
+    await dc1.ok('PUT snapshot?recover', bytes);
+    await federation.sleep(5000);
+    await dc1.ok('PUT kv/later', 'x');
+    expect(refused.text).toMatch(/the disk has .* free, but needs .* -recover/);
+    expect(await disk.list(SAVED)).toEqual([]);
+  }));

@@ -24,7 +24,7 @@ function save(index: number, isRecovery = false): Promise<SavedState> {
     offload: (work) => work(),
   });
   const piece = { datacenter: 'dc1', clusterId: 'c', index, term: 1, bytes: Uint8Array.of(index) };
-  return beforeRestore.save([piece], isRecovery);
+  return beforeRestore.save([piece], { isRecovery, sizeBytes: 1 });
 }
 
 async function savedIndexes(): Promise<number[]> {

@@ -1,5 +1,6 @@
 import { writeFileAtomically } from '@konsul/runtime';
 import type { AgentContext } from '../../../../cluster/agent-context.js';
+import { mebibytes } from '../../../../cluster/heap/heap-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { packImage } from '../archive.js';
 import type { ImagePiece, RestoreResult } from '../endpoints.js';
@@ -14,11 +15,20 @@ import {
 const KEPT_COUNT = 3;
 /** File names count in seconds. */
 const NAME_STEP_MS = 1000;
+/** The Raft log grows by files of this size, and writes stop if the next one does not fit. */
+const LOG_SEGMENT_BYTES = 16 * 1024 * 1024;
 
 export interface BeforeRestoreOptions
   extends Pick<AgentContext, 'disk' | 'clock' | 'logger' | 'offload' | 'turns'> {
   readonly owner: BackupOwner;
   readonly directory: string;
+}
+
+/** The restore for which the state is saved. */
+export interface PendingRestore {
+  readonly isRecovery: boolean;
+  /** The size of the state that it installs. */
+  readonly sizeBytes: number;
 }
 
 /** The state that was saved for one restore. Neither method rejects. */
@@ -41,11 +51,14 @@ export class BeforeRestore {
   }
 
   /** @throws RequestError if the state cannot be saved, unless the restore is a recovery. */
-  async save(pieces: Iterable<ImagePiece>, isRecovery: boolean): Promise<SavedState> {
+  async save(
+    pieces: Iterable<ImagePiece>,
+    { isRecovery, sizeBytes }: PendingRestore,
+  ): Promise<SavedState> {
     const { directory, owner, logger } = this.#options;
     const server = owner.nodeName;
     try {
-      const name = await this.#write(pieces);
+      const name = await this.#write(pieces, sizeBytes);
       const file = `${directory}/${name}`;
       logger.info('saved the state before a restore', { file });
       return {
@@ -66,7 +79,7 @@ export class BeforeRestore {
   }
 
   /** @returns the name of the file. */
-  async #write(pieces: Iterable<ImagePiece>): Promise<string> {
+  async #write(pieces: Iterable<ImagePiece>, restoredBytes: number): Promise<string> {
     const { disk, directory, owner, clock, offload, turns } = this.#options;
     await disk.makeDirectory(directory);
     await this.#remove((names) => unfinishedBackups(names, owner));
@@ -84,6 +97,8 @@ export class BeforeRestore {
       await turns.next();
     }
     const archive = await offload(() => packImage({ origin: { madeAt, ...origin }, state }));
+    // The restored state goes through the log, and then into a snapshot.
+    await this.#requireSpace(archive.length + 2 * restoredBytes + LOG_SEGMENT_BYTES);
     try {
       await writeFileAtomically(disk, directory, name, archive, { isSecret: true });
     } catch (error) {
@@ -92,6 +107,16 @@ export class BeforeRestore {
       throw error;
     }
     return name;
+  }
+
+  /** Passes if the free space is unknown. */
+  async #requireSpace(neededBytes: number): Promise<void> {
+    const { disk, directory } = this.#options;
+    const freeBytes = await disk.freeBytes?.(directory).catch(() => undefined);
+    if (freeBytes === undefined || freeBytes >= neededBytes) return;
+    throw new Error(
+      `the disk has ${mebibytes(freeBytes)} free, but needs ${mebibytes(neededBytes)} for that file and the restore`,
+    );
   }
 
   async #remove(choose: (names: readonly string[]) => readonly string[]): Promise<void> {

@@ -173,7 +173,8 @@ export class StateImages {
 
   async #restore(pieces: Uint8Array[], last: RestorePiece): Promise<RestoreResult> {
     const image = await this.#encode(pieces, last);
-    const saved = await this.#options.beforeRestore?.save(this.save(), last.isRecovery === true);
+    const pending = { isRecovery: last.isRecovery === true, sizeBytes: image.sizeBytes };
+    const saved = await this.#options.beforeRestore?.save(this.save(), pending);
     try {
       await this.#install(image, last);
     } catch (error) {
