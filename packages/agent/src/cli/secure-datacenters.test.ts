@@ -51,6 +51,11 @@ describe('secure init', () => {
     expect(fileOf(host, CLIENT).join_token).toBeUndefined();
   });
 
+  it('names the setting and the flag that give an agent its file', async () => {
+    const { out } = await secured();
+    expect(out).toContain(`security_file = "/etc/konsul/${SERVER}", or with -security-file`);
+  });
+
   it('prints the day on which the CA expires, after three years', async () => {
     const host = await secured();
     const day = new Date(host.wallMs() + 1095 * 86_400_000).toISOString().slice(0, 10);

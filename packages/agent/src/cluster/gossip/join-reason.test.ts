@@ -20,7 +20,7 @@ test.each([
   ["Member 'decrypt-failed' is not a server", "Member 'decrypt-failed' is not a server"],
   [
     'unreadable answer: not-encrypted',
-    'unreadable answer: not-encrypted (is the gossip key (encrypt) the same everywhere?)',
+    'unreadable answer: not-encrypted (is the gossip key (encrypt or security_file) the same everywhere?)',
   ],
 ])('%s is shortened to its reason', (detail, reason) => {
   expect(joinReason(joinFailed(detail))).toBe(reason);

@@ -78,7 +78,7 @@ export function missingAreaHint(
 /** Advice if a join failed because of encryption; undefined for any other reason. */
 export function gossipKeyHint(codes: readonly string[]): string | undefined {
   const isOfKey = codes.some((code) => KEY_TROUBLE.includes(code));
-  return isOfKey ? 'is the gossip key (encrypt) the same everywhere?' : undefined;
+  return isOfKey ? 'is the gossip key (encrypt or security_file) the same everywhere?' : undefined;
 }
 
 /** The default ports that operators mistake for the server port, with their real purpose. */

@@ -21,7 +21,7 @@ export function sayFiles(
   if (first === undefined) return;
   const { datacenter = '', primary_datacenter: primary, services = [], dns_token } = first;
   const example = `security_file = "/etc/konsul/${fileNameOf(datacenter, 'server')}"`;
-  say(`Name the file of each agent in its configuration, for example: ${example}`);
+  say(`Give each agent its file, for example by ${example}, or with -security-file.`);
   if (primary !== undefined) {
     say(`The servers share the tokens and the WAN key of the federation of ${primary}.`);
   }
@@ -33,7 +33,7 @@ export function sayFiles(
   );
   say(
     services.length === 0
-      ? 'Machines need a further token to register a service; -services lists those that need none.'
+      ? 'A machine needs a further token to register a service. To allow a service without one, run: konsul machine services add NAME'
       : `Every machine may register these services on its own node: ${services.join(', ')}.`,
   );
 }

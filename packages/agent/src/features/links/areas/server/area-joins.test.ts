@@ -109,7 +109,7 @@ test('if the other side lacks the gossip key, the warning says so', async () => 
   refusals.set(OTHER_SIDE, 'unreadable answer');
   await expect(round()).rejects.toThrow();
   expect(lines[0]?.[2]).toMatchObject({
-    hint: 'is the gossip key (encrypt) the same everywhere?',
+    hint: 'is the gossip key (encrypt or security_file) the same everywhere?',
   });
 });
 
