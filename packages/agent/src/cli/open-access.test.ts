@@ -148,4 +148,16 @@ describe.each([
   ])('is accepted if it was chosen: %s %s', async (...texts) => {
     expect(await refusalOf([own, ...texts])).toBeUndefined();
   });
+
+  test.each([
+    ['enabled = false', /^Warning: .*acl.enabled: false overrides security_file/],
+    ['default_policy = "allow"', /^Warning: .*acl.default_policy: "allow" overrides security_file/],
+    ['enabled = true default_policy = "deny"', /^$/],
+  ])('gets a warning if it stays open despite a security file: %s', async (setting, warning) => {
+    const text = `${own} data_dir = "/d" security_file = "konsul-dc1-${role}.json" acl { ${setting} }`;
+    const host = Object.assign(new FakeHost(), { files: { ...files, 'a.hcl': text } });
+    const { code, stderr } = await host.run('validate', 'a.hcl');
+    expect(code).toBe(0);
+    expect(stderr).toMatch(warning);
+  });
 });

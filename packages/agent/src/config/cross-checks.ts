@@ -192,11 +192,20 @@ function checkTelemetry({ telemetry }: AgentSettings, findings: Findings): void 
   }
 }
 
-function checkAcl({ acl }: AgentSettings, findings: Findings): void {
+function checkAcl({ acl, securityFile }: AgentSettings, findings: Findings): void {
   const { initialManagement = '' } = acl.tokens;
   if (RESERVED_SECRETS.includes(initialManagement)) {
     const text = `must not be one of ${RESERVED_SECRETS.join(', ')}, which nobody can sign in with`;
     findings.problem('acl', 'acl.tokens.initial_management', text);
+  }
+  if (securityFile === undefined) return;
+  // This is no error, since securing a running datacenter needs both settings for a while.
+  const text =
+    'overrides security_file, so this agent does not deny requests without a token; remove it once every caller has a token';
+  if (acl.isEnabled === false) {
+    findings.warning('acl', 'acl.enabled', `false ${text}`);
+  } else if (acl.defaultPolicy === 'allow') {
+    findings.warning('acl', 'acl.default_policy', `"allow" ${text}`);
   }
 }
 
