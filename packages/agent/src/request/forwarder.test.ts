@@ -67,6 +67,7 @@ async function callLeader(
     find: () => (clock.nowMs() < electedAtMs ? { leader: former } : { answer: answer() }),
     address: () => (clock.nowMs() < electedAtMs ? former : undefined),
     onChanged: (listener: () => void) => clock.schedule(electedAtMs, listener),
+    noLeaderReason: () => undefined,
   } as unknown as LeaderSource;
   const outcomes: { result: unknown; atMs: number }[] = [];
   for (let count = 0; count < 200; count += 1) {
