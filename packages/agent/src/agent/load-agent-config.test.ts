@@ -109,7 +109,8 @@ describe('configuration files that start Consul', () => {
   test('may be empty, and may have numbers and booleans in quotes', async () => {
     Object.assign(host.files, {
       '/conf/empty.json': '\n',
-      '/conf/set.json': '{"data_dir": "/d", "server": "true", "insecure": "true", "ports": {"http": "8080"}}',
+      '/conf/set.json':
+        '{"data_dir": "/d", "server": "true", "insecure": "true", "ports": {"http": "8080"}}',
     });
     const config = await load({ paths: ['/conf'] });
     expect([config.isServer, config.ports.http]).toEqual([true, 8080]);

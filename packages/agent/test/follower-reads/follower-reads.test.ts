@@ -208,7 +208,7 @@ test('a follower answers from a restored backup as soon as the restore is acknow
       await put(leader, value);
       expect((await follower.request('GET', KEY)).text).toBe(value);
       const { answer } = await watch(federation, follower, 'wait=20s');
-      requireOk(await leader.request('PUT', '/v1/snapshot', { body: backup }));
+      requireOk(await leader.request('PUT', '/v1/snapshot?recover', { body: backup }));
       expect((await follower.request('GET', KEY)).text).toBe('saved');
       expect((await answer).text).toBe('saved');
     }
