@@ -7,7 +7,7 @@ import { builtPackages, packageEntries } from './package-entries.mjs';
  * Fixed settings, since the paths in tsconfig.json would pull other packages into the bundle. Types
  * are checked separately.
  */
-const settings = { compilerOptions: { target: 'ES2022' } };
+const settings = { compilerOptions: { target: 'ES2025' } };
 
 // The agent contains the pages of the web interface.
 await import('../packages/agent/ui/build.mjs');
@@ -22,7 +22,7 @@ await Promise.all(
       splitting: true,
       format: 'esm',
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       packages: 'external',
       loader: { '.cjs': 'copy' },
       tsconfigRaw: settings,

@@ -23,7 +23,7 @@ const output = await bundleSmallChunks({
   input: { 'cli-main': `${agent}/src/cli/main.ts` },
   platform: 'node',
   tsconfig: `${root}tsconfig.base.json`,
-  transform: { target: 'node20' },
+  transform: { target: 'node26' },
   external: (id) => installed.some((name) => id === name || id.startsWith(`${name}/`)),
   onLog(level, log, report) {
     report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log);

@@ -10,7 +10,7 @@ export function packageBuild(): ReturnType<typeof defineConfig> {
   // Both formats are built at the same time, so neither build may clean the folder.
   rmSync(`${directory}/dist`, { recursive: true, force: true });
   const common: Options = {
-    target: 'node20',
+    target: 'node26',
     platform: 'node',
     // Entry points share modules, so that an error class of one is the same class in the other.
     splitting: true,

@@ -16,6 +16,6 @@ export function load(url, context, nextLoad) {
   if (!url.endsWith('.ts')) return nextLoad(url, context);
   const source = readFileSync(new URL(url), 'utf8');
   const supported = { 'import-attributes': true };
-  const { code } = transformSync(source, { loader: 'ts', target: 'node20', supported });
+  const { code } = transformSync(source, { loader: 'ts', target: 'node26', supported });
   return { format: 'module', source: code, shortCircuit: true };
 }

@@ -4,7 +4,7 @@ import { defineConfig } from 'tsup';
 export default defineConfig({
   entry: { main: 'src/main.ts', worker: 'src/worker.ts' },
   format: ['esm'],
-  target: 'node20',
+  target: 'node26',
   platform: 'node',
   clean: true,
   tsconfig: '../../tsconfig.json',

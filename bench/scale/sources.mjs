@@ -28,7 +28,7 @@ await build({
   format: 'esm',
   platform: 'node',
   packages: 'external',
-  tsconfigRaw: { compilerOptions: { target: 'ES2022' } },
+  tsconfigRaw: { compilerOptions: { target: 'ES2025' } },
   logLevel: 'error',
 });
 

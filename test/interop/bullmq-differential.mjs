@@ -9,7 +9,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { startCluster } from '@konsul/cluster';
 import { silentLogger } from '@konsul/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { eventually } from '../support/processes/agent-process.mjs';
 import { bullSide, ourSide } from './bullmq/sides.mjs';
 import { calls, Player, settings } from './bullmq/trial.mjs';

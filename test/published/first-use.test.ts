@@ -45,7 +45,7 @@ beforeAll(() => {
   for (const name of EXAMPLES) {
     const { code } = transformSync(readText(`examples/${name}.ts`), {
       loader: 'ts',
-      target: 'node20',
+      target: 'node26',
     });
     writeFileSync(join(folder, `${name}.mjs`), code);
   }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const { PROPERTY_SEED: given = '1' } = process.env;
 

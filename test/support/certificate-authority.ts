@@ -5,8 +5,6 @@ import * as x509 from '@peculiar/x509';
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
 
-x509.cryptoProvider.set(webcrypto as unknown as Parameters<typeof x509.cryptoProvider.set>[0]);
-
 export interface IssueOptions {
   /** DNS name of the certificate, for example `server.dc1.consul`. */
   readonly dnsName: string;

@@ -6,8 +6,6 @@ import type { IssuedCertificate } from './certificate-authority.js';
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
 
-x509.cryptoProvider.set(webcrypto as unknown as Parameters<typeof x509.cryptoProvider.set>[0]);
-
 /** The fields of a certificate that the holder of its authority's key can choose. */
 export interface ChosenFields {
   readonly subject: x509.JsonName;

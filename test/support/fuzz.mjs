@@ -38,7 +38,7 @@ async function loadTargets() {
       outExtension: () => ({ js: '.mjs' }),
       format: 'esm',
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       tsconfig: join(root, 'tsconfig.json'),
       noExternal: [/.*/],
       esbuildPlugins: [keepModuleUrl],

@@ -21,7 +21,7 @@ export async function importBundled(url) {
         js: "const require = (await import('node:module')).createRequire(import.meta.url);",
       },
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       logLevel: 'error',
     });
     return await import(pathToFileURL(outfile).href);

@@ -32,7 +32,7 @@ export function createWorkplace() {
   const directory = mkdtempSync(join(tmpdir(), 'raft-kv-faults-'));
   directories.add(directory);
   const source = readFileSync(new URL('../raft-kv.ts', import.meta.url), 'utf8');
-  const { code } = transformSync(source, { loader: 'ts', target: 'es2022' });
+  const { code } = transformSync(source, { loader: 'ts', target: 'node26' });
   writeFileSync(join(directory, 'raft-kv.mjs'), `${GUARD}\n${code}`);
   const packages = fileURLToPath(new URL('../../../node_modules', import.meta.url));
   symlinkSync(packages, join(directory, 'node_modules'), 'junction');

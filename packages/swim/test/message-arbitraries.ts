@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { NodeStateRecord, PacketMessage, StreamMessage } from '../src/core/messages.js';
 
 const uint32 = fc.integer({ min: 0, max: 0xffff_ffff });

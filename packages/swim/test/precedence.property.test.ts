@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { PacketMessage } from '../src/core/messages.js';
 import { alive, CoreBench, dead, suspect } from './support/core-bench.js';

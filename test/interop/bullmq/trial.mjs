@@ -1,7 +1,7 @@
 // Random calls, and a player that records all that a queue shows after each of them.
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { STATES, WORKER_COUNT } from './sides.mjs';
 
 const HOUR_MS = 3_600_000;

@@ -1,5 +1,5 @@
 // Generates config entries whose values lie on both sides of Envoy's bounds, or have the wrong type.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const pick = fc.constantFrom;
 const some = (fields) => fc.record(fields, { requiredKeys: [] });

@@ -4,7 +4,7 @@ const LIBRARY = '@peculiar/x509';
 
 /** The modules of the X.509 library. Each comes after the modules that it needs. */
 const PARTS = [
-  'pvtsutils',
+  'asn1js',
   'tsyringe',
   '@peculiar/asn1-schema',
   '@peculiar/asn1-x509',

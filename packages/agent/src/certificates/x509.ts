@@ -2,9 +2,6 @@
 // not need it should import this file dynamically. @peculiar/x509 needs the reflect-metadata
 // polyfill. package.json lists this file in `sideEffects`; otherwise a bundler would skip it.
 import 'reflect-metadata';
-import { webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
-
-x509.cryptoProvider.set(webcrypto as unknown as Parameters<typeof x509.cryptoProvider.set>[0]);
 
 export { x509 };

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { VirtualClock } from '@konsul/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LeaderClock } from './leader-clock.js';
 

@@ -1,6 +1,6 @@
 import { ApiClient, type HttpResponse } from '@konsul/client/fetch';
 import { seededRng } from '@konsul/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type WatchSubject, watchProblem } from '../config/watch-subject.js';
 import { runWatch, type WatchChange } from './run-watch.js';

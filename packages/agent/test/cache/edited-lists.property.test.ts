@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { permissionsFrom } from '../../src/features/access/acl/bearer-permissions.js';
 import { rulesOfTexts } from '../../src/features/access/acl/caller-rules.js';

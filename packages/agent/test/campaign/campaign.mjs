@@ -134,7 +134,7 @@ async function bundle(planted) {
     format: 'esm',
     banner: { js: "const require = (await import('node:module')).createRequire(import.meta.url);" },
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'error',
     plugins: planted === undefined ? [] : [plugin],
   });

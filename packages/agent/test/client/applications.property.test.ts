@@ -4,7 +4,7 @@ import type { Client } from '@konsul/client';
 import { discover } from '@konsul/discovery';
 import { silentLogger } from '@konsul/runtime';
 import { seededRng } from '@konsul/runtime/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { inFederation, type Scenario } from '../federation/simulated-calls.js';

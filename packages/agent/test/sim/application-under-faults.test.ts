@@ -1,5 +1,5 @@
 import type { Client } from '@konsul/client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   type FaultScript,

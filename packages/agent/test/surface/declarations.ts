@@ -32,7 +32,7 @@ export function declarationsIn(checkout: string): Declarations {
 const OPTIONS: ts.CompilerOptions = {
   strict: true,
   exactOptionalPropertyTypes: true,
-  lib: ['lib.es2022.d.ts'],
+  lib: ['lib.es2025.d.ts'],
   module: ts.ModuleKind.Preserve,
   types: ['node'],
 };

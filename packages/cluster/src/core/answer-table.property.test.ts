@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { AnswerTable, ID_COUNT_MAX } from './answer-table.js';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeState, encodeState } from '../wire/state-json.js';
 import { digestOf, droppedKeyCount } from './digest.js';

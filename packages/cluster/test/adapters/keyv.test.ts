@@ -1,6 +1,6 @@
-import Keyv5 from 'keyv';
+import Keyv6 from 'keyv';
 import Keyv4 from 'keyv-4';
-import Keyv6 from 'keyv-6';
+import Keyv5 from 'keyv-5';
 import { describe, expect, test } from 'vitest';
 import { keyvStore } from '../../src/keyv/index.js';
 import { HOUR_MS, newName, privateStore } from './private-store.js';

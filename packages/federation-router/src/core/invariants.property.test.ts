@@ -1,6 +1,6 @@
 // The cores assert their own state, so no input of a peer may make them throw.
 import { seededRng } from '@konsul/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ADVERT_COUNT_MAX, type Advert } from './advert.js';
 import { AdvertLog } from './advert-log.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ADVERT_COUNT_MAX, type Advert } from '../core/advert.js';
 import { decodeAdverts, encodeAdverts } from './adverts.js';

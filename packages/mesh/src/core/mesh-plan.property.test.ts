@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { instancesAt, TableSource } from '../../test/table-source.js';
 import { mayRequest } from './http-permissions.js';

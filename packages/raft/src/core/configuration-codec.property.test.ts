@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeConfiguration, encodeConfiguration } from './configuration-codec.js';
 import { emptyConfiguration, type LearnerAddress, type ServerAddress } from './membership.js';

@@ -34,7 +34,7 @@ async function buildCore(patches: readonly Patch[]): Promise<typeof RaftCore> {
     write: false,
     format: 'iife',
     globalName: 'core',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'silent',
     plugins: [
       {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { drawOf, hashKey, seedsOf } from './key-hash.js';
 import { costOf, type Named, Placement, type Weighted } from './placement.js';

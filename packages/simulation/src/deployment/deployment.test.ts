@@ -1,5 +1,5 @@
 import { seededRng } from '@konsul/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planEndMs } from '../fault-plan.js';
 import {

@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { dirname } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { emptyWorld, writeProgram } from '../programs/program-files.js';
 import { CallRunner, contentOf, fileCalls } from './files/calls.js';

@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import net from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   type AnyFaultPlan,

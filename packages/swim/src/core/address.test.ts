@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatAddress, isOfOneMachine, isSameAddress, parseAddress } from './address.js';
 import { AddressFilter, isCidr } from './address-filter.js';

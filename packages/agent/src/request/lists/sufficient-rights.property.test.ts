@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { StateLog } from '../../../test/support/state-log.js';
 import { permissionsFrom } from '../../features/access/acl/bearer-permissions.js';

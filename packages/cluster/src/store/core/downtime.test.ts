@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { confirmed, dependsOnTime, judgeDowntime } from './downtime.js';
 import { Draft, EMPTY_STATE } from './rows.js';

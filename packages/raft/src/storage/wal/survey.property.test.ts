@@ -1,6 +1,6 @@
 import { pick, randomBelow, seededRng } from '@konsul/runtime/internal';
 import { VirtualDisk } from '@konsul/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../core/entry.js';
 import { surveyLog } from './survey.js';

@@ -1,6 +1,6 @@
 import { seededRng } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry, HardState } from '../../core/entry.js';
 import { createMemoryLogStore } from '../memory-log-store.js';

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export type Style = 'sync' | 'callback' | 'promise';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { KnownSummaries, SUMMARY_TIMEOUT_MS, type SummaryEffect } from './known-summaries.js';
 import { START, type SummaryPage } from './messages.js';

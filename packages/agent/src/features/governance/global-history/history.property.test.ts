@@ -1,5 +1,5 @@
 import type { WriteOperation } from '@konsul/replicator/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fallbackWrites } from '../../../../test/support/global-requests.js';
 import { keyWrite, PrimaryLog } from '../../../../test/support/primary-log.js';

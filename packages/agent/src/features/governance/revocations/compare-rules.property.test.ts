@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { AclDemand } from '../../../request/access-rule.js';
 import { rulesOfTexts } from '../../access/acl/caller-rules.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { EntryDefinition, JsonObject } from '../../mesh/config-entries/table.js';
 import { narrowIntentions } from './narrow-intentions.js';

@@ -1,6 +1,6 @@
 import { itemKinds, type WriteOperation } from '@konsul/replicator/core/internal';
 import { silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { keyWrite, PrimaryLog } from '../../../../../test/support/primary-log.js';
 import { treeOf } from '../../../../store/state.js';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { afterStep, groupsUntilRest } from '../../../../../test/support/vote-model.js';
 import { planVotes } from './vote-rule.js';

@@ -1,5 +1,5 @@
 import { systemClock } from '@konsul/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { type Command, encodeCommand } from '../../../../../test/support/commands.js';
 import type { AclDemand, AclPermissions } from '../../../../request/access-rule.js';

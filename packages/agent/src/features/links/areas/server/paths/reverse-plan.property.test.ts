@@ -1,5 +1,5 @@
 import { seededRng } from '@konsul/runtime/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ReverseInput, ReversePlan } from './reverse-plan.js';
 
