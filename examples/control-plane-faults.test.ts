@@ -116,5 +116,5 @@ test('three regions lose no deployment and no flag', { timeout: 3_600_000 }, asy
   const numRuns = Number(process.env['SIM_SEEDS'] ?? 2);
   // A run takes about ten seconds. Without `endOnFailure`, fast-check spends minutes on a shorter plan.
   const options = { seed: 1, numRuns, endOnFailure: true };
-  await fc.assert(fc.asyncProperty(seeds, plans, keepsPromises), options);
+  await fc.assert(fc.property(seeds, plans, keepsPromises), options);
 });

@@ -33,7 +33,7 @@ const plans = deploymentPlans(fc, {
   durationMs: 10_000,
 });
 const property = (resolves: 'once' | 'always') =>
-  fc.asyncProperty(plans, (plan) => reachesServer(plan, resolves));
+  fc.property(plans, (plan) => reachesServer(plan, resolves));
 
 const failure = await fc.assert(property('once'), { seed: 1 }).catch((error: Error) => error);
 if (failure === undefined) throw new Error('a client that resolves once must lose its server');

@@ -35,7 +35,7 @@ async function startRedis(program, directory) {
 async function compare(store, numRuns) {
   let queueCount = 0;
   let callCount = 0;
-  const property = fc.asyncProperty(settings, calls, async (options, steps) => {
+  const property = fc.property(settings, calls, async (options, steps) => {
     queueCount += 1;
     const name = `queue${queueCount}`;
     const players = await Promise.all([

@@ -130,7 +130,7 @@ async function run(given) {
   });
   await step(`the same holds for ${rounds} rounds of the seed ${seed}`, async () => {
     const writes = [];
-    for (const [at, round] of unusualEntries(Number(seed), Number(rounds)).entries()) {
+    for (const [at, round] of (await unusualEntries(Number(seed), Number(rounds))).entries()) {
       writes.push(...(await runRound(agent, round, `ROUND${at}`, directory)));
     }
     const count = writes.filter(Boolean).length;

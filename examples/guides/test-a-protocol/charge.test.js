@@ -20,5 +20,5 @@ async function chargesOnce(plan) {
 }
 
 test('an order is charged once', { timeout: 120_000 }, async () => {
-  await fc.assert(fc.asyncProperty(plans, chargesOnce), { seed: 1, numRuns: 30 });
+  await fc.assert(fc.property(plans, chargesOnce), { seed: 1, numRuns: 30 });
 });

@@ -29,7 +29,7 @@ const crash = fc.record({
   victim: fc.constantFrom('dc1-server1', 'dc2-server1', 'dc3-server1'),
   atMs: fc.nat(10).map((steps) => steps * 10),
 });
-await fc.assert(fc.asyncProperty(crash, hasOneWinner), { seed: 1, numRuns: 10 }).then(
+await fc.assert(fc.property(crash, hasOneWinner), { seed: 1, numRuns: 10 }).then(
   () => console.log('one winner in 10 runs'),
   (error) => console.log(`${error.cause.message}\n${error.message}`),
 );

@@ -13,7 +13,7 @@ async function everyVoucherHasOneWinner({ agent, sleep, isOver }) {
 }
 
 const scripts = faultScripts(fc, { datacenters: ['east', 'west'], delayMs: 80, spanMs: 500 });
-const property = fc.asyncProperty(scripts, (script) =>
+const property = fc.property(scripts, (script) =>
   runWithFaults(script, everyVoucherHasOneWinner, { acl: false, world: { defaults: '0.10' } }),
 );
 await fc.assert(property, { seed: 1, numRuns: 10 }).then(

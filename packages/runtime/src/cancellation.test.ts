@@ -5,7 +5,7 @@ import { Cancellation, type CancelSignal, toAbortSignal } from './cancellation.j
 type Step = ['add' | 'remove' | 'abort', number];
 const step: fc.Arbitrary<Step> = fc.tuple(fc.constantFrom('add', 'remove', 'abort'), fc.nat(3));
 
-test('a cancellation calls the same listeners as an AbortSignal, in the same order', () => {
+test('a cancellation calls the same listeners as an AbortSignal, in the same order', async () => {
   const callsOf = (steps: Step[], signal: CancelSignal, abort: (reason: number) => void) => {
     const calls: number[] = [];
     const listeners: (() => void)[] = [0, 1, 2, 3].map((number) => () => {
@@ -19,7 +19,7 @@ test('a cancellation calls the same listeners as an AbortSignal, in the same ord
     }
     return { calls: calls.filter((call) => call >= 0), is: signal.aborted, why: signal.reason };
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const [own, real] = [new Cancellation(), new AbortController()];
       expect(callsOf(steps, own, (reason) => own.abort(reason))).toEqual(

@@ -41,7 +41,7 @@ describe('waitFor', () => {
     const event = fc.constantFrom('woken', 'timeout', 'aborted');
     const events = fc.array(event, { minLength: 1, maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(events, fc.nat(2), async (all, earlyCount) => {
+      fc.property(events, fc.nat(2), async (all, earlyCount) => {
         const { time, clock, signal, abort, leftCount } = world();
         let wake = (): void => undefined;
         const act = { woken: () => wake(), timeout: () => time.advanceBy(10), aborted: abort };

@@ -1,6 +1,7 @@
 import { type ByteStream, seededRng } from '@konsul/runtime';
 import * as fc from 'fast-check';
 import { describe, expect, expectTypeOf, it } from 'vitest';
+import { checkProperty } from '../../../test/support/check-property.js';
 import { planEndMs } from './fault-plan.js';
 import {
   type AnyFaultPlan,
@@ -88,13 +89,16 @@ describe('a reset', () => {
 
 describe('faultPlans', () => {
   const nodes = ['server', 'client'];
-  const shrunk = (plans: fc.Arbitrary<AnyFaultPlan>, fails: (plan: AnyFaultPlan) => boolean) => {
+  const shrunk = async (
+    plans: fc.Arbitrary<AnyFaultPlan>,
+    fails: (plan: AnyFaultPlan) => boolean,
+  ) => {
     const property = fc.property(plans, (plan) => !fails(plan));
-    return fc.check(property, { seed: 1, numRuns: 1000 }).counterexample?.[0] ?? [];
+    return (await checkProperty(property, { seed: 1, numRuns: 1000 })).counterexample?.[0] ?? [];
   };
 
-  it('draws resets and the usual faults within the duration', () => {
-    const plans = fc.sample(faultPlans(fc, { nodes, durationMs: 1000 }), { seed: 1 });
+  it('draws resets and the usual faults within the duration', async () => {
+    const plans = await fc.sample(faultPlans(fc, { nodes, durationMs: 1000 }), { seed: 1 });
     const types = new Set(plans.flat().map(({ fault }) => fault.type));
     expect([...types]).toEqual(expect.arrayContaining(['reset', 'crash', 'partition']));
     expect(types).not.toContain('disk-error');
@@ -103,40 +107,40 @@ describe('faultPlans', () => {
 
   it('shrinks a lost answer to one short reset', async () => {
     const plans = faultPlans(fc, { nodes, durationMs: 1000, types: ['reset', 'pause'] });
-    const isAnswered = fc.asyncProperty(plans, async (plan) => {
+    const isAnswered = fc.property(plans, async (plan) => {
       const events = await echo(plan);
       return !events.includes('server got 1') || events.includes('busy got 1');
     });
-    const { counterexample } = await fc.check(isAnswered, { seed: 1 });
+    const { counterexample } = await checkProperty(isAnswered, { seed: 1 });
     // The answer arrives at 110 ms, and the next round time is 200 ms.
     expect(fc.stringify(counterexample?.[0])).toMatch(
       /^`\nat 0ms for (1[1-9]\d|200)ms reset server > client\n`$/,
     );
   });
 
-  it('replaces a fault by a reset only if the types allow it', () => {
+  it('replaces a fault by a reset only if the types allow it', async () => {
     const any = (plan: AnyFaultPlan) => plan.length > 0;
-    const text = (types: ('crash' | 'reset')[]) =>
-      formatFaultPlan(shrunk(faultPlans(fc, { nodes, durationMs: 60_000, types }), any));
-    expect(text(['crash'])).toMatch(/^at 0ms for 1ms crash \w+ \w+\n$/);
-    expect(text(['crash', 'reset'])).toMatch(/^at 0ms for 1ms reset \w+ > \w+\n$/);
+    const text = async (types: ('crash' | 'reset')[]) =>
+      formatFaultPlan(await shrunk(faultPlans(fc, { nodes, durationMs: 60_000, types }), any));
+    expect(await text(['crash'])).toMatch(/^at 0ms for 1ms crash \w+ \w+\n$/);
+    expect(await text(['crash', 'reset'])).toMatch(/^at 0ms for 1ms reset \w+ > \w+\n$/);
   });
 
-  it('offers no plan that is as long as the present one, so shrinking ends', () => {
+  it('offers no plan that is as long as the present one, so shrinking ends', async () => {
     const plans = faultPlans(fc, { nodes, durationMs: 60_000, types: ['pause'] });
     let tryCount = 0;
     const isLong = (plan: AnyFaultPlan) => {
       expect(++tryCount).toBeLessThan(1000);
       return plan.some(({ durationMs }) => durationMs >= 50);
     };
-    expect(shrunk(plans, isLong).map(({ durationMs }) => durationMs)).toEqual([50]);
+    expect((await shrunk(plans, isLong)).map(({ durationMs }) => durationMs)).toEqual([50]);
   });
 
-  it('keeps downCountMax while it shrinks', () => {
+  it('keeps downCountMax while it shrinks', async () => {
     const plans = faultPlans(fc, { nodes, durationMs: 60_000, types: ['pause'] });
     const hitsBoth = (plan: AnyFaultPlan) =>
       nodes.every((node) => formatFaultPlan(plan).includes(node));
-    expect(shrunk(plans, hitsBoth).map(({ atMs }) => atMs)).toEqual([0, 2]);
+    expect((await shrunk(plans, hitsBoth)).map(({ atMs }) => atMs)).toEqual([0, 2]);
   });
 
   it('refuses wrong arguments at once', () => {

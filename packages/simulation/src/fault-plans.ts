@@ -28,7 +28,7 @@ const RESET_TRY_COUNT_MAX = 12;
  * @example
  * ```js
  * const plans = faultPlans(fc, { nodes: ['server', 'client'], durationMs: 10_000 });
- * await fc.assert(fc.asyncProperty(plans, (plan) => survives(plan)));
+ * await fc.assert(fc.property(plans, (plan) => survives(plan)));
  * ```
  *
  * @param fc - the module `fast-check`, which this package does not load itself.

@@ -14,8 +14,8 @@ const happening = fc.oneof(
   fc.record({ type: fc.constant('wait' as const), ms: fc.integer({ min: 1, max: 4_000 }) }),
 );
 
-test('a member whose datagrams cannot leave sends at most one ping besides answers, and continues all its rounds later', () => {
-  fc.assert(
+test('a member whose datagrams cannot leave sends at most one ping besides answers, and continues all its rounds later', async () => {
+  await fc.assert(
     fc.property(fc.array(happening, { maxLength: 40 }), fc.boolean(), (happenings, isPatient) => {
       const bench = new CoreBench({
         pushPullIntervalMs: 0,

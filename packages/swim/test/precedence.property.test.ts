@@ -44,8 +44,8 @@ function believed(order: readonly News[]): Belief | undefined {
 }
 
 describe('the state that members store about another member', () => {
-  test('only moves forward: to a later incarnation, or to a worse state of the same one', () => {
-    fc.assert(
+  test('only moves forward: to a later incarnation, or to a worse state of the same one', async () => {
+    await fc.assert(
       fc.property(fc.array(news, { maxLength: 20 }), (order) => {
         const bench = new CoreBench(tuning);
         let before: Belief | undefined;
@@ -69,33 +69,40 @@ describe('the state that members store about another member', () => {
     );
   });
 
-  test('does not depend on the order of messages if each incarnation is announced once and accused at most once', () => {
+  test('does not depend on the order of messages if each incarnation is announced once and accused at most once', async () => {
     const life = fc.array(fc.constantFrom('none' as const, 'suspect' as const, 'dead' as const), {
       minLength: 1,
       maxLength: 5,
     });
-    fc.assert(
-      fc.property(life, fc.infiniteStream(fc.nat()), (fates, shuffler) => {
-        const all: News[] = fates.flatMap((fate, index) => {
-          const incarnation = index + 1;
-          const announced: News = { type: 'alive', incarnation, from: 'm2' };
-          return fate === 'none'
-            ? [announced]
-            : [announced, { type: fate, incarnation, from: 'm3' }];
-        });
-        const shuffled = [...all];
-        for (let index = shuffled.length - 1; index > 0; index -= 1) {
-          const other = (shuffler.next().value ?? 0) % (index + 1);
-          [shuffled[index], shuffled[other]] = [shuffled[other] as News, shuffled[index] as News];
-        }
-        const last = fates.at(-1) ?? 'none';
-        const truth = { incarnation: fates.length, rank: last === 'none' ? 0 : (RANKS[last] ?? 0) };
-        expect(believed(all)).toEqual(truth);
-        // An accusation may arrive before the `alive` message of its incarnation. It is then lost
-        // if the member is still unknown; otherwise it may apply to a later incarnation. When the
-        // updates are repeated, as gossip and exchanges do, all members reach the same state.
-        expect(believed([...shuffled, ...shuffled])).toEqual(truth);
-      }),
+    await fc.assert(
+      fc.property(
+        life,
+        fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }),
+        (fates, shuffler) => {
+          const all: News[] = fates.flatMap((fate, index) => {
+            const incarnation = index + 1;
+            const announced: News = { type: 'alive', incarnation, from: 'm2' };
+            return fate === 'none'
+              ? [announced]
+              : [announced, { type: fate, incarnation, from: 'm3' }];
+          });
+          const shuffled = [...all];
+          for (let index = shuffled.length - 1; index > 0; index -= 1) {
+            const other = (shuffler.next().value ?? 0) % (index + 1);
+            [shuffled[index], shuffled[other]] = [shuffled[other] as News, shuffled[index] as News];
+          }
+          const last = fates.at(-1) ?? 'none';
+          const truth = {
+            incarnation: fates.length,
+            rank: last === 'none' ? 0 : (RANKS[last] ?? 0),
+          };
+          expect(believed(all)).toEqual(truth);
+          // An accusation may arrive before the `alive` message of its incarnation. It is then lost
+          // if the member is still unknown; otherwise it may apply to a later incarnation. When the
+          // updates are repeated, as gossip and exchanges do, all members reach the same state.
+          expect(believed([...shuffled, ...shuffled])).toEqual(truth);
+        },
+      ),
       { numRuns: 300 },
     );
   });

@@ -11,8 +11,8 @@ const lookAnswer = fc.option(
 );
 
 describe('after any answers at any time', () => {
-  test('an accused member has missed the required number of probes in a row', () => {
-    fc.assert(
+  test('an accused member has missed the required number of probes in a row', async () => {
+    await fc.assert(
       fc.property(
         fc.array(lookAnswer, { maxLength: 12 }),
         fc.integer({ min: 1, max: 8 }),
@@ -35,8 +35,8 @@ describe('after any answers at any time', () => {
     );
   });
 
-  test('silent members are declared dead as early as after one probe, apart from the minimum time to refute', () => {
-    fc.assert(
+  test('silent members are declared dead as early as after one probe, apart from the minimum time to refute', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 8 }),
         fc.boolean(),

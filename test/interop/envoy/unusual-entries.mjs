@@ -144,9 +144,9 @@ const instance = fc.record({
 });
 
 /** The entries of `api`, those of its caller `web`, and the instances of `api`, for each round. */
-export function unusualEntries(seed, roundCount) {
+export async function unusualEntries(seed, roundCount) {
   const routes = fc.tuple(list(route, 12), list(patternRoute, 200)).map((both) => both.flat());
   const instances = fc.tuple(instance, instance, instance);
   const round = fc.record({ routes, resolver, splitter, defaults, sources, instances });
-  return fc.sample(round, { seed, numRuns: roundCount });
+  return await fc.sample(round, { seed, numRuns: roundCount });
 }

@@ -13,8 +13,8 @@ test.each([
   expect(nowMs - lifeFrom(nowMs, ttlMs).notBeforeMs).toBe(allowanceMs);
 });
 
-test('a certificate is due for renewal when half of its life is over, however long that is', () => {
-  fc.assert(
+test('a certificate is due for renewal when half of its life is over, however long that is', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 60_000, max: 1000 * 8760 * HOUR_MS }), (ttlMs) => {
       const life = lifeFrom(nowMs, ttlMs);
       expect(issuedAtMs(life)).toBeCloseTo(nowMs, 0);

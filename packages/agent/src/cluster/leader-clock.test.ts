@@ -66,9 +66,9 @@ test('a timer can be cancelled in a doubt and after it', () => {
   expect(firedAtMs).toEqual([]);
 });
 
-test('a timer fires once and never before its time, however the sums round', () => {
+test('a timer fires once and never before its time, however the sums round', async () => {
   const ms = fc.double({ min: 0, max: 1e6, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(ms, fc.array(fc.tuple(ms, ms), { maxLength: 5 }), (atMs, periods) => {
       const { host, raft, clock, doubt } = setUp();
       const seen: boolean[] = [];

@@ -24,9 +24,9 @@ test("an output loses the secrets of its requests, and keeps the service's own w
   );
 });
 
-test('a cleaned output stays as it is, so that agent and servers agree on it', () => {
+test('a cleaned output stays as it is, so that agent and servers agree on it', async () => {
   const parts = ['HTTP GET ', 'HTTP ', 'http://', 'a', ...':@/?#=& \n'];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 30, size: 'max' }), (words) => {
       const once = withShownUrls(`HTTP GET http://${words.join('')}`);
       expect(withShownUrls(once)).toBe(once);

@@ -79,7 +79,7 @@ const registration = fc.oneof(
 
 test.each(['file', 'API'])('a registration by %s is the same after a restart', async (way) => {
   let acceptedCount = 0;
-  const property = fc.asyncProperty(registration, async (given) => {
+  const property = fc.property(registration, async (given) => {
     // The clock stands still, so no probe runs.
     const rig = new LocalRig();
     const { fragment, problems } = readFragment('a.json', way === 'file' ? given : {});
@@ -118,7 +118,7 @@ function register(
   return local.registerService({ replaceExistingChecks: false, ...body });
 }
 
-test('a file, the API and the data directory take the same checks, with the same settings', () => {
+test('a file, the API and the data directory take the same checks, with the same settings', async () => {
   const maker = new RecordMaker(config);
   const settingsOf = (given: CheckRegistration | undefined): object | undefined => {
     const made = given && maker.ofCheck(given, '', 'api');
@@ -137,5 +137,5 @@ test('a file, the API and the data directory take the same checks, with the same
     const bytes = writePersisted({ registration: stored, origin: 'api', token: '' });
     expect(settingsOf(readPersistedCheck(bytes).registration)).toEqual(expected);
   });
-  return fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });

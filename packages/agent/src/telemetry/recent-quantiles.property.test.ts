@@ -2,10 +2,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { QUANTILES, RecentQuantiles } from './recent-quantiles.js';
 
-test('each quantile is within 5 % of the one that sorting finds', () => {
+test('each quantile is within 5 % of the one that sorting finds', async () => {
   const value = fc.oneof(fc.constant(0), fc.double({ min: 0.001, max: 6e7, noNaN: true }));
   const observation = fc.tuple(value, fc.integer({ min: 0, max: 119_999 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(observation, { size: 'large' }), (observations) => {
       const quantiles = new RecentQuantiles();
       for (const [one, atMs] of observations.sort((a, b) => a[1] - b[1])) quantiles.add(one, atMs);

@@ -64,7 +64,7 @@ const FAST_CHECK = option.rule(
  *
  * @example
  * ```js
- * await fc.assert(fc.asyncProperty(faultScripts(fc), (script) => runWithFaults(script, work)));
+ * await fc.assert(fc.property(faultScripts(fc), (script) => runWithFaults(script, work)));
  * ```
  *
  * @param fc - the module `fast-check`, which the agent does not load itself.

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { checkProperty } from '../../../../test/support/check-property.js';
 import { parseFaultScript } from './fault-script.js';
 import { INCIDENTS } from './incidents.js';
 import {
@@ -66,26 +67,29 @@ describe('a run', () => {
 });
 
 describe('the arbitrary', () => {
-  test.each(Object.keys(INCIDENTS) as IncidentKind[])('%s is read back from its text', (kind) => {
-    const options = { datacenters: ['a', 'b'], serverCount: 3, clientCount: 2, kinds: [kind] };
-    for (const script of fc.sample(faultScripts(fc, options), 20)) {
-      expect(script.faults.length).toBeGreaterThan(0);
-      expect(String(script)).not.toContain('dc1');
-      const read = parseFaultScript(String(script).replaceAll('\n', '\r\n'));
-      expect({ ...read, faults: read.faults.length }).toEqual({
-        ...script,
-        faults: script.faults.length,
-      });
-    }
-  });
+  test.each(Object.keys(INCIDENTS) as IncidentKind[])(
+    '%s is read back from its text',
+    async (kind) => {
+      const options = { datacenters: ['a', 'b'], serverCount: 3, clientCount: 2, kinds: [kind] };
+      for (const script of await fc.sample(faultScripts(fc, options), { numRuns: 20 })) {
+        expect(script.faults.length).toBeGreaterThan(0);
+        expect(String(script)).not.toContain('dc1');
+        const read = parseFaultScript(String(script).replaceAll('\n', '\r\n'));
+        expect({ ...read, faults: read.faults.length }).toEqual({
+          ...script,
+          faults: script.faults.length,
+        });
+      }
+    },
+  );
 
-  test('shrinks to the faults that a failure needs, and runs no script twice', () => {
+  test('shrinks to the faults that a failure needs, and runs no script twice', async () => {
     const seen: string[] = [];
     const scripts = faultScripts(fc, {
       kinds: ['crash', 'pause', 'cutLink'],
       incidentCountMax: 30,
     });
-    const { counterexample } = fc.check(
+    const { counterexample } = await checkProperty(
       fc.property(scripts, (script) => {
         seen.push(String(script));
         return !/crash.*pause/s.test(String(script));
@@ -97,8 +101,8 @@ describe('the arbitrary', () => {
     expect(new Set(seen).size).toBe(seen.length);
   });
 
-  test('leaves the network of a single agent alone', () => {
-    const scripts = fc.sample(faultScripts(fc, { datacenters: ['only'] }), 100);
+  test('leaves the network of a single agent alone', async () => {
+    const scripts = await fc.sample(faultScripts(fc, { datacenters: ['only'] }), { numRuns: 100 });
     expect(scripts.flatMap(({ faults }) => faults).every(({ fault }) => 'node' in fault)).toBe(
       true,
     );

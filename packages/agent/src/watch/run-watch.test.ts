@@ -170,7 +170,7 @@ describe('the changes that a watch reports', () => {
 test('whatever the answers are, each state is reported once, and the last one in the end', async () => {
   const steps = fc.array(fc.record({ index: fc.integer({ min: 1, max: 5 }), body: fc.nat(3) }));
   await fc.assert(
-    fc.asyncProperty(steps, async (given) => {
+    fc.property(steps, async (given) => {
       const answers = given.map(({ index, body }) => answer(index, [body]));
       const { changes } = await watched({ type: 'nodes' }, answers);
       const states = given.map(({ body }) => `[${body}]`);

@@ -1,6 +1,7 @@
 import type { Transform } from 'node:stream';
 import { fc } from '@fast-check/vitest';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { checkProperty } from '../../../../test/support/check-property.js';
 import { answerChanges, type Changes } from '../../src/request/cache/changes-endpoint.js';
 import type { Command } from '../support/commands.js';
 import * as make from './commands.js';
@@ -86,10 +87,10 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 function propertyWith(
   mistakes: Mistakes,
   onEnd: (comparison: Comparison) => void = () => undefined,
-): fc.IAsyncProperty<[Question[], Event[]]> {
+): fc.Property<[Question[], Event[]]> {
   const questions = fc.array(question, { minLength: 4, maxLength: 4 });
   const events = fc.array(event, { maxLength: 20, size: 'max' });
-  return fc.asyncProperty(questions, events, async (asked, happening) => {
+  return fc.property(questions, events, async (asked, happening) => {
     const comparison = new Comparison(asked, mistakes);
     await comparison.run(happening);
     onEnd(comparison);
@@ -164,7 +165,7 @@ describe('the comparison finds a planted mistake', () => {
   };
 
   test.each(Object.entries(planted))('%s', async (_, mistakes) => {
-    const { counterexample, errorInstance } = await fc.check(propertyWith(mistakes), {
+    const { counterexample, errorInstance } = await checkProperty(propertyWith(mistakes), {
       numRuns: 1000,
       endOnFailure: true,
     });

@@ -207,7 +207,10 @@ function listsOn(holder: StateHolder): SharedLists {
 const lengthsOf = (list: ChunkedList | undefined) => list?.parts.map(({ items }) => items.length);
 
 test('an edited list equals the plain answer, is cut like a new one, and keeps its content exactly while its items stay', async () => {
-  const start = fc.sample(fc.oneof(registrations, registrations, puts), { numRuns: 200, seed: 1 });
+  const start = await fc.sample(fc.oneof(registrations, registrations, puts), {
+    numRuns: 200,
+    seed: 1,
+  });
   const batches = fc.array(
     fc.record({
       batch: fc.array(commands, { maxLength: 4 }),
@@ -216,7 +219,7 @@ test('an edited list equals the plain answer, is cut like a new one, and keeps i
     { minLength: 6, maxLength: 10 },
   );
   await fc.assert(
-    fc.asyncProperty(batches, async (steps) => {
+    fc.property(batches, async (steps) => {
       const holder = new StateHolder(stateSchema);
       const apply = (command: Command) =>
         holder.apply(encodeCommand(command), holder.appliedIndex + 1);

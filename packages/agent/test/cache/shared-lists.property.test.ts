@@ -132,7 +132,7 @@ const events = fc.array(event, { minLength: 4, maxLength: 14, size: 'max' });
 
 test('a list that is put together from parts equals a consistent read with the same token', async () => {
   let offerCount = 0;
-  const property = fc.asyncProperty(questions, events, fc.boolean(), async (asked, all, isFine) => {
+  const property = fc.property(questions, events, fc.boolean(), async (asked, all, isFine) => {
     const size = { partWeightMax: isFine ? 2000 : 6000 };
     const { cluster } = await compare({ path: { first: size, second: size } }, asked, all);
     offerCount += cluster.calls.filter(({ heldParts }) => heldParts !== undefined).length;

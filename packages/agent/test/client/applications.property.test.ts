@@ -108,20 +108,21 @@ async function live(scenario: Scenario, steps: readonly Step[]): Promise<Led[]> 
   return played;
 }
 
-test('after any changes of the token and faults, all values and lists are current, and one copy leads', () =>
-  fc.assert(
-    fc.asyncProperty(fc.nat(), fc.array(step, { minLength: 3, maxLength: 6 }), (seed, steps) =>
+test('after any changes of the token and faults, all values and lists are current, and one copy leads', async () => {
+  await fc.assert(
+    fc.property(fc.nat(), fc.array(step, { minLength: 3, maxLength: 6 }), (seed, steps) =>
       inFederation(
         { ...ONE_DATACENTER, seed },
         async (scenario) => void (await live(scenario, steps)),
       ),
     ),
     { seed: 1, numRuns: 6, examples: [[0, [POWER_FAILURE, ...AFTER_IT]]] },
-  ));
+  );
+});
 
-test('ten changes with short gaps do not even end a term', () =>
-  fc.assert(
-    fc.asyncProperty(
+test('ten changes with short gaps do not even end a term', async () => {
+  await fc.assert(
+    fc.property(
       fc.array(fc.integer({ min: -2000, max: 2000 }), { minLength: 10, maxLength: 10 }),
       (gaps) =>
         inFederation(ONE_DATACENTER, async (scenario) => {
@@ -133,7 +134,8 @@ test('ten changes with short gaps do not even end a term', () =>
         }),
     ),
     { seed: 1, numRuns: 2 },
-  ));
+  );
+});
 
 test.each(['fixed', 'changing'])('a %s token that stays refused is reported by all', (kind) =>
   inFederation(ONE_DATACENTER, async (scenario) => {

@@ -1,6 +1,7 @@
 import type { Client } from '@konsul/client';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { checkProperty } from '../../../../test/support/check-property.js';
 import {
   type FaultScript,
   type FederationUnderFaults,
@@ -36,9 +37,12 @@ function shop({ looksFirst }: { readonly looksFirst: boolean }) {
 
 describe('an application under faults', () => {
   const scripts = faultScripts(fc, { datacenters: ['east', 'west'], delayMs: 80, spanMs: 1000 });
-  const check = (work: (federation: FederationUnderFaults) => Promise<void>, numRuns: number) =>
-    fc.check(
-      fc.asyncProperty(scripts, (script) => runWithFaults(script, work)),
+  const check = async (
+    work: (federation: FederationUnderFaults) => Promise<void>,
+    numRuns: number,
+  ) =>
+    await checkProperty(
+      fc.property(scripts, (script) => runWithFaults(script, work)),
       { seed: 1, numRuns },
     );
 
@@ -49,7 +53,9 @@ describe('an application under faults', () => {
     expect(result.numShrinks).toBeGreaterThan(0);
     expect(result.errorInstance).toMatchObject({ name: 'AssertionError' });
     expect([1, 2]).toContain(script.faults.length);
-    const printed = /`([^`]+)`/.exec(fc.defaultReportMessage(result) ?? '')?.[1] ?? '';
+    const reporter = fc.defaultReporter()<[FaultScript]>(0, new Map());
+    const report = await Promise.try(() => reporter.onAllRunsComplete?.(result)).catch(String);
+    const printed = /`([^`]+)`/.exec(report ?? '')?.[1] ?? '';
     expect(printed).toMatch(/^\nseed \d+\nshape wan .* datacenters=east,west\nat \d+ms for \d+ms /);
     await expect(runWithFaults(printed, naive)).rejects.toEqual(result.errorInstance);
     await runWithFaults(printed, shop({ looksFirst: true }));

@@ -9,8 +9,8 @@ const identities = fc.record({
   id: fc.constantFrom(null, null, 'x', 'x y', '"'),
 });
 
-test('no command and no id runs twice, and a table that is rebuilt from records behaves the same', () => {
-  fc.assert(
+test('no command and no id runs twice, and a table that is rebuilt from records behaves the same', async () => {
+  await fc.assert(
     fc.property(fc.array(identities, { maxLength: 60 }), (commands) => {
       const stored = new Map();
       const change = (key, value) =>

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { decodeState, encodeState } from '../wire/state-json.js';
 import { digestOf, droppedKeyCount } from './digest.js';
 
-test('a snapshot does not change the digest of a state', () => {
+test('a snapshot does not change the digest of a state', async () => {
   const kinds = {
     // A snapshot makes null of undefined, which does change a Set that has both.
     values: [fc.boolean(), fc.double(), fc.string(), fc.constant(null)],
@@ -17,11 +17,12 @@ test('a snapshot does not change the digest of a state', () => {
   const property = fc.property(
     fc.anything({ maxDepth: 3, ...kinds }),
     fc.uint8Array(),
-    (...state) => {
+    (value, bytes) => {
+      const state = [value, bytes];
       expect(digestOf(decodeState(encodeState(state, '$mark')))).toBe(digestOf(state));
     },
   );
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

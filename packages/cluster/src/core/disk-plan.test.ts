@@ -57,11 +57,11 @@ test('a full disk takes no data, and its next segment is small', () => {
   expect(planOf(useOf(0), LOG)).toMatchObject({ logBytesMax: 256 * KIB, snapshotBytesMax: 0 });
 });
 
-test('after the writable bytes, the grown state still has room for two snapshots', () => {
+test('after the writable bytes, the grown state still has room for two snapshots', async () => {
   const share = fc.double({ min: 0, max: 0.4, noNaN: true });
   const room = fc.integer({ min: MIB, max: 2_000 * MIB });
-  fc.assert(
-    fc.property(room, share, share, share, (roomBytes, ...shares) => {
+  await fc.assert(
+    fc.property(room, fc.tuple(share, share, share), (roomBytes, shares) => {
       const [logBytes, last, next] = shares.map((one) => Math.floor(one * roomBytes));
       const plan = planOf(useOf(roomBytes, { logBytes, last, next }), LOG);
       if (plan.writableBytes <= 0) return;

@@ -11,8 +11,8 @@ const record = fc
     `7 ${JSON.stringify(['x'.repeat(length), [answer], [answer]])}`,
   ]);
 
-test('a head in pieces is the JSON that snapshots of release 0.4 hold', () => {
-  fc.assert(
+test('a head in pieces is the JSON that snapshots of release 0.4 hold', async () => {
+  await fc.assert(
     fc.property(fc.array(record), fc.constantFrom(undefined, '$mark'), (records, mark) => {
       const whole = JSON.stringify({ format: 1, mark, records });
       expect([...encodeHead({ mark, records })].join('')).toBe(`${whole}\n`);

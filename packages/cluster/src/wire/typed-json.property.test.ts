@@ -20,8 +20,8 @@ const { value } = fc.letrec((tie) => ({
 /** Unlike the matchers, this text also shows prototypes, and the order of keys. */
 const shown = fc.stringify;
 
-test('a value comes back as it was, and is not changed', () => {
-  fc.assert(
+test('a value comes back as it was, and is not changed', async () => {
+  await fc.assert(
     fc.property(value, (sent) => {
       const before = shown(sent);
       expect(shown(decodeValue(encodeTyped(sent)))).toBe(before);
@@ -32,8 +32,8 @@ test('a value comes back as it was, and is not changed', () => {
   );
 });
 
-test('plain JSON is sent as it is', () => {
-  fc.assert(
+test('plain JSON is sent as it is', async () => {
+  await fc.assert(
     fc.property(fc.json(), (json) => {
       const text = JSON.stringify(JSON.parse(json));
       expect(encodeTyped(JSON.parse(text))).toEqual({ text, hasMarks: false });
@@ -41,8 +41,8 @@ test('plain JSON is sent as it is', () => {
   );
 });
 
-test('a member without the codec warns of exactly the values that one with it holds back', () => {
-  fc.assert(
+test('a member without the codec warns of exactly the values that one with it holds back', async () => {
+  await fc.assert(
     fc.property(value, (sent) => {
       const found = [];
       findDamage([sent], (part) => found.push(part));

@@ -6,8 +6,8 @@ import { ReceivedAdverts } from './received-adverts.js';
 
 const action = fc.constantFrom('put', 'put', 'withdraw', 'ask', 'deliver', 'deliver', 'restart');
 
-test('one answer repairs a copy after lost, repeated and reordered deltas, and restarts', () => {
-  fc.assert(
+test('one answer repairs a copy after lost, repeated and reordered deltas, and restarts', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(action, fc.nat(20)), { size: 'medium' }), (steps) => {
       const copy = new ReceivedAdverts();
       const sent: AdvertMessage[] = [];

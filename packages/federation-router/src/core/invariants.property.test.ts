@@ -48,7 +48,7 @@ const reachStep = fc.record({
   waitMs: fc.constantFrom(0, 0, 30, 500),
 });
 
-test('no advert or cursor breaks an invariant of the routes', () => {
+test('no advert or cursor breaks an invariant of the routes', async () => {
   let relayedCount = 0;
   const steps = fc.array(reachStep, { minLength: 20, maxLength: 30 });
   const property = fc.property(steps, (all) => {
@@ -83,7 +83,7 @@ test('no advert or cursor breaks an invariant of the routes', () => {
       if (core.wasRelayed('x')) relayedCount += 1;
     }
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
   expect(relayedCount).toBeGreaterThan(0);
 });
 
@@ -97,7 +97,7 @@ const routerStep = fc.record({
   serving: fc.constantFrom('serving', 'serving', 'uncertain', 'not-serving'),
 });
 
-test('no report about a server, and no late or repeated ping, breaks an invariant of its list', () => {
+test('no report about a server, and no late or repeated ping, breaks an invariant of its list', async () => {
   const timings = {
     rebalanceIntervalMs: 500,
     rebalanceJitterMs: 0,
@@ -123,7 +123,7 @@ test('no report about a server, and no late or repeated ping, breaks an invarian
     const listed = core.servers('wan', 'a').map((server) => server.name);
     expect(listed.sort()).toEqual([...joined].sort());
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test('a log refuses a change that its neighbour would never get', () => {

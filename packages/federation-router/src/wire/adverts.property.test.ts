@@ -7,16 +7,16 @@ const name = fc.stringMatching(/^[a-z0-9-]{1,63}$/);
 const path = fc.uniqueArray(name, { minLength: 1, maxLength: 16 });
 const costMs = fc.double({ min: 0, max: 1e9, noNaN: true });
 
-test('adverts come back as they were', () => {
-  fc.assert(
+test('adverts come back as they were', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.record({ path, costMs }), { maxLength: 20 }), (adverts) => {
       expect(decodeAdverts(encodeAdverts(adverts))).toEqual(adverts);
     }),
   );
 });
 
-test('no bytes do harm', () => {
-  fc.assert(
+test('no bytes do harm', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       const adverts = decodeAdverts(bytes);
       if ('reason' in adverts) return;

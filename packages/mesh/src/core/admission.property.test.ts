@@ -52,9 +52,9 @@ function decisionsIn(plan: AccessPlan, uri: string): unknown[] {
   return groups.filter(({ pattern }) => regExpOf(pattern).test(uri)).map((one) => one.decision);
 }
 
-test('the group of a caller has the decision of the plan', () => {
+test('the group of a caller has the decision of the plan', async () => {
   const names = made(['a', 'b', '-', '.']);
-  fc.assert(
+  await fc.assert(
     fc.property(accessOf(names), names, made(['a', 'b', 'A']), (plan, service, datacenter) => {
       const uri = identityUri({ type: 'service', trustDomain: 'x.consul', datacenter, service });
       const decision = decideAccess(plan, uri);
@@ -79,9 +79,9 @@ test('an allowed name keeps all rights beside a limited wildcard, and gives them
   expect([decisionsOf('WEB'), decisionsOf('db')]).toEqual([[limited], [limited]]);
 });
 
-test('no letter case or spelling of a name gets a caller into a wrong group', () => {
+test('no letter case or spelling of a name gets a caller into a wrong group', async () => {
   const spelled = made(['a', 'A', '%61', '%C3%A9', '%c3%a9', '%20', '/svc/a']);
-  fc.assert(
+  await fc.assert(
     fc.property(accessOf(made(['a', 'A', 'é', ' '])), spelled, (plan, name) => {
       const uri = `spiffe://x.consul/ns/default/dc/a/svc/${name}`;
       const found = decisionsIn(plan, uri);
@@ -166,9 +166,9 @@ function casesOf(pathParts: readonly string[], lines: fc.Arbitrary<string[]>) {
   return fc.tuple(few(permission), fc.boolean(), fc.array(request, { minLength: 10 }));
 }
 
-test('a condition holds for no request that the rules deny', () => {
+test('a condition holds for no request that the rules deny', async () => {
   const parts = 'a a / / . %2e %2F %61 %25 % 61 ; %3b \\ é %c3%a9 %0A ? #'.split(' ');
-  fc.assert(
+  await fc.assert(
     fc.property(
       casesOf(parts, few(made(['a', 'b', 'B', ',']), 2)),
       fc.boolean(),
@@ -184,8 +184,8 @@ test('a condition holds for no request that the rules deny', () => {
   );
 });
 
-test('conditions are exact for ordinary requests', () => {
-  fc.assert(
+test('conditions are exact for ordinary requests', async () => {
+  await fc.assert(
     fc.property(
       casesOf(['a', 'b/', 'é'], few(made(['a', 'b', 'B']), 1)),
       ([all, isAllowedByDefault, requests]) => {

@@ -44,7 +44,7 @@ const LISTS = Object.fromEntries(
   ),
 );
 
-test('both proxies get the shares of splitsOf and the targets of resolveTargets', () => {
+test('both proxies get the shares of splitsOf and the targets of resolveTargets', async () => {
   const world = fc.record({
     resolvers: fc.dictionary(service, resolver),
     splitters: fc.dictionary(service, splitter),
@@ -80,10 +80,10 @@ test('both proxies get the shares of splitsOf and the targets of resolveTargets'
       expect(shares.find((other) => other.name === name)?.targets).toEqual(targets);
     }
   });
-  fc.assert(agrees, RUNS);
+  await fc.assert(agrees, RUNS);
 });
 
-test('the access rules allow the requests that mayRequest allows by the first intention', () => {
+test('the access rules allow the requests that mayRequest allows by the first intention', async () => {
   const action = fc.constantFrom('allow', 'deny');
   const name = fc.constantFrom('web', 'WEB', 'api');
   const path = fc.constantFrom('/', '/admin', '/%61dmin', '/x/../admin');
@@ -121,5 +121,5 @@ test('the access rules allow the requests that mayRequest allows by the first in
     );
     expect(plan && decideAccess(plan, identityUri({ type: 'gateway', ...holder }))).toBe(false);
   });
-  fc.assert(agrees, RUNS);
+  await fc.assert(agrees, RUNS);
 });

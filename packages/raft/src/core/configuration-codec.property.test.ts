@@ -11,8 +11,8 @@ const learner: fc.Arbitrary<LearnerAddress> = fc.oneof(
 );
 
 describe('the bytes of a configuration', () => {
-  it('are decoded to the same configuration', () => {
-    fc.assert(
+  it('are decoded to the same configuration', async () => {
+    await fc.assert(
       fc.property(
         fc.array(server, { minLength: 1, maxLength: 7 }),
         fc.array(server, { maxLength: 7 }),
@@ -25,14 +25,14 @@ describe('the bytes of a configuration', () => {
     );
   });
 
-  it('are refused if they are cut, too long or random', () => {
+  it('are refused if they are cut, too long or random', async () => {
     const voters = [{ id: 'a', address: 'host:1' }];
     const bytes = encodeConfiguration({ voters, votersOutgoing: [], learners: [] });
     for (let length = 0; length < bytes.length; length += 1) {
       expect(decodeConfiguration(bytes.subarray(0, length))).toBeUndefined();
     }
     expect(decodeConfiguration(Uint8Array.of(...bytes, 0))).toBeUndefined();
-    fc.assert(fc.property(fc.uint8Array(), (junk) => void decodeConfiguration(junk)));
+    await fc.assert(fc.property(fc.uint8Array(), (junk) => void decodeConfiguration(junk)));
   });
 
   it('keep a byte order mark in an id, and refuse bytes that are not UTF-8', () => {

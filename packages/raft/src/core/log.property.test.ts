@@ -176,8 +176,8 @@ function compare(log: RaftLog, model: ModelLog): void {
 }
 
 describe('the log', () => {
-  it('behaves like an array of entries in any order of steps', () => {
-    fc.assert(
+  it('behaves like an array of entries in any order of steps', async () => {
+    await fc.assert(
       fc.property(steps, (script) => {
         const log = new RaftLog(new TermRuns({ index: 0, term: 0 }, [], 0));
         const model = new ModelLog();
@@ -190,9 +190,9 @@ describe('the log', () => {
     );
   });
 
-  it('finds the last common entry of two logs as a search entry by entry does', () => {
+  it('finds the last common entry of two logs as a search entry by entry does', async () => {
     const terms = fc.array(fc.nat(3), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(terms, fc.nat(40), fc.nat(30), (steps, index, term) => {
         const log = new RaftLog(new TermRuns({ index: 0, term: 0 }, [], 0));
         let current = 1;

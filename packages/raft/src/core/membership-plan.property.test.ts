@@ -47,8 +47,8 @@ function oneByOne(
 }
 
 describe('a membership plan', () => {
-  it('gives the same result as its changes one by one', () => {
-    fc.assert(
+  it('gives the same result as its changes one by one', async () => {
+    await fc.assert(
       fc.property(configurations, fc.array(changes, { maxLength: 4 }), (start, list) => {
         const expected = oneByOne(start, list);
         const plan = planMembership(start, list);
@@ -62,8 +62,8 @@ describe('a membership plan', () => {
     );
   });
 
-  it('needs a joint configuration exactly if several voters change, and then keeps all old voters', () => {
-    fc.assert(
+  it('needs a joint configuration exactly if several voters change, and then keeps all old voters', async () => {
+    await fc.assert(
       fc.property(configurations, fc.array(changes, { maxLength: 4 }), (start, list) => {
         const plan = planMembership(start, list);
         if (plan.type !== 'planned') return;

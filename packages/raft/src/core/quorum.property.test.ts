@@ -29,9 +29,9 @@ function decides(configuration: Configuration, has: (id: string) => boolean): bo
 }
 
 describe('quorum arithmetic', () => {
-  it('commits exactly the highest index that a quorum has reached', () => {
+  it('commits exactly the highest index that a quorum has reached', async () => {
     const values = fc.dictionary(fc.constantFrom(...ids), fc.nat(10));
-    fc.assert(
+    await fc.assert(
       fc.property(configurations, values, (configuration, reached) => {
         const expected = Math.max(
           0,
@@ -45,9 +45,9 @@ describe('quorum arithmetic', () => {
     );
   });
 
-  it('decides elections in the same way as a count of all possible continuations', () => {
+  it('decides elections in the same way as a count of all possible continuations', async () => {
     const ballots = fc.dictionary(fc.constantFrom(...ids), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(configurations, ballots, (configuration, cast) => {
         const votes = new Map(Object.entries(cast));
         const isWon = decides(configuration, (id) => votes.get(id) === true);
@@ -59,8 +59,8 @@ describe('quorum arithmetic', () => {
     );
   });
 
-  it('never lets two disjoint sets of servers both decide', () => {
-    fc.assert(
+  it('never lets two disjoint sets of servers both decide', async () => {
+    await fc.assert(
       fc.property(configurations, fc.subarray(ids), (configuration, chosen) => {
         const isIn = (id: string): boolean => chosen.includes(id);
         const both = decides(configuration, isIn) && decides(configuration, (id) => !isIn(id));

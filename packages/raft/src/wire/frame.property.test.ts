@@ -19,8 +19,8 @@ function cutUp(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
 const body = fc.uint8Array({ minLength: 1, maxLength: 200 });
 
 describe('frames', () => {
-  it('are recognised however the stream was cut', () => {
-    fc.assert(
+  it('are recognised however the stream was cut', async () => {
+    await fc.assert(
       fc.property(fc.array(body), fc.array(fc.nat()), (bodies, places) => {
         const found: number[][] = [];
         const decoder = new FrameDecoder(200, (frame) => found.push([...frame]));
@@ -32,8 +32,8 @@ describe('frames', () => {
     );
   });
 
-  it('are copied if keeping them would hold more than twice as much memory', () => {
-    fc.assert(
+  it('are copied if keeping them would hold more than twice as much memory', async () => {
+    await fc.assert(
       fc.property(fc.array(body, { minLength: 1 }), fc.array(fc.nat()), (bodies, places) => {
         const decoder = new FrameDecoder(200, (frame, isOwned) => {
           if (isOwned)
@@ -49,8 +49,8 @@ describe('frames', () => {
     expect(owned).toEqual([false, true]);
   });
 
-  it('are refused if a byte was changed', () => {
-    fc.assert(
+  it('are refused if a byte was changed', async () => {
+    await fc.assert(
       fc.property(body, fc.nat(), fc.integer({ min: 1, max: 255 }), (bytes, at, change) => {
         const stream = new Uint8Array(framed([bytes]));
         const place = 4 + (at % (stream.length - 4));
@@ -61,8 +61,8 @@ describe('frames', () => {
     );
   });
 
-  it('that announce too many bytes are refused before memory is reserved', () => {
-    fc.assert(
+  it('that announce too many bytes are refused before memory is reserved', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 201, max: 0xffffffff }), fc.nat(7), (length, cut) => {
         const writer = new ByteWriter();
         writer.u32(length);

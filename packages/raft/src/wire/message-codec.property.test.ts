@@ -104,8 +104,8 @@ function encoded(value: RaftMessage, group = 0): Uint8Array {
 }
 
 describe('messages between servers', () => {
-  it('are decoded as they were encoded', () => {
-    fc.assert(
+  it('are decoded as they were encoded', async () => {
+    await fc.assert(
       fc.property(fc.oneof(message, withOptionalField), fc.nat(), (value, group) => {
         expect(decodeMessage(encoded(value, group), group)).toEqual({
           type: 'message',
@@ -115,8 +115,8 @@ describe('messages between servers', () => {
     );
   });
 
-  it('are refused if they are cut short', () => {
-    fc.assert(
+  it('are refused if they are cut short', async () => {
+    await fc.assert(
       fc.property(message, fc.nat(), (value, cut) => {
         const bytes = encoded(value);
         const result = decodeMessage(bytes.subarray(0, cut % bytes.length), 0);
@@ -125,8 +125,8 @@ describe('messages between servers', () => {
     );
   });
 
-  it('never make the decoder throw after any damage', () => {
-    fc.assert(
+  it('never make the decoder throw after any damage', async () => {
+    await fc.assert(
       fc.property(message, fc.array(fc.tuple(fc.nat(), fc.nat(255))), (value, changes) => {
         const bytes = new Uint8Array(encoded(value));
         for (const [at, byte] of changes) bytes[at % bytes.length] = byte;
@@ -136,8 +136,8 @@ describe('messages between servers', () => {
     );
   });
 
-  it('never make the decoder throw if they are random bytes', () => {
-    fc.assert(
+  it('never make the decoder throw if they are random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(15), (noise, type) => {
         decodeMessage(noise, 0);
         decodeMessage(Uint8Array.of(1, type, 0, 0, 0, 0, ...noise), 0);
@@ -178,7 +178,7 @@ describe('messages between servers', () => {
     expect(decodeMessage(bytes, 0)).toEqual({ type: 'rejected', reason: 'malformed' });
   });
 
-  it('begin with a hello, which is decoded as it was encoded', () => {
+  it('begin with a hello, which is decoded as it was encoded', async () => {
     const hello: fc.Arbitrary<Hello> = fc.record({
       kind: fc.constantFrom('messages', 'snapshot'),
       clusterId: text,
@@ -188,7 +188,7 @@ describe('messages between servers', () => {
       to: text,
       protocol: fc.constant(ownProtocol),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(hello, (value) => {
         const writer = new ByteWriter();
         encodeHello(writer, value);

@@ -151,7 +151,7 @@ describe('frames of protocol rpc', () => {
   );
 });
 
-test('frames and the handshake are written as rpc.proto specifies', () => {
+test('frames and the handshake are written as rpc.proto specifies', async () => {
   const proto = protoFile(new URL('../../proto/rpc.proto', import.meta.url), {
     notRun: 'isNotRun',
     byProtocol: 'isByProtocol',
@@ -159,13 +159,13 @@ test('frames and the handshake are written as rpc.proto specifies', () => {
     metadata: null,
   });
   const seeded = { seed: 1, numRuns: 100 };
-  for (const sent of fc.sample(frame, seeded)) {
+  for (const sent of await fc.sample(frame, seeded)) {
     proto.expectMessage('Frame', encodeRpcFrame(sent).subarray(4), sent);
   }
-  for (const sent of fc.sample(hello, seeded)) {
+  for (const sent of await fc.sample(hello, seeded)) {
     proto.expectMessage('Hello', handshakeCodec.encodeHello(sent), sent);
   }
-  for (const sent of fc.sample(ack, seeded)) {
+  for (const sent of await fc.sample(ack, seeded)) {
     proto.expectMessage('HelloAck', handshakeCodec.encodeHelloAck(sent), sent);
   }
   expect(proto.unusedFields()).toEqual([]);

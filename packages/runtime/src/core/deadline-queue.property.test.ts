@@ -10,8 +10,8 @@ const step = fc.oneof(
 );
 
 describe('the deadline queue', () => {
-  test('returns deadlines in the same order as a sorted list', () => {
-    fc.assert(
+  test('returns deadlines in the same order as a sorted list', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const queue = new DeadlineQueue<number>();
         const made: Deadline<number>[] = [];

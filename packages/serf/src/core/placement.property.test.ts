@@ -42,8 +42,8 @@ function imbalance(list: readonly Weighted<Named>[], prefix: string, keyCount: n
   );
 }
 
-test('the owners depend on the members alone, whatever the order of the changes', () => {
-  fc.assert(
+test('the owners depend on the members alone, whatever the order of the changes', async () => {
+  await fc.assert(
     fc.property(changes, replicas, (list, count) => {
       const oneByOne = list.reduce((placement, one) => placement.with([one]), placementOf([]));
       const last = [...new Map(list.map((one) => [one.member.name, one])).values()];
@@ -55,8 +55,8 @@ test('the owners depend on the members alone, whatever the order of the changes'
   );
 });
 
-test('a join moves keys only to the newcomer, and its leave moves them back', () => {
-  fc.assert(
+test('a join moves keys only to the newcomer, and its leave moves them back', async () => {
+  await fc.assert(
     fc.property(changes, weight, replicas, (list, weight, count) => {
       const before = placementOf(list);
       const member = { name: 'newcomer' };
@@ -72,8 +72,8 @@ test('a join moves keys only to the newcomer, and its leave moves them back', ()
   );
 });
 
-test('the lost and gained keys are those of a full comparison', () => {
-  fc.assert(
+test('the lost and gained keys are those of a full comparison', async () => {
+  await fc.assert(
     fc.property(changes, changes, replicas, (first, second, count) => {
       const few = second.slice(0, 3);
       const before = placementOf(first);
@@ -92,14 +92,14 @@ test('the lost and gained keys are those of a full comparison', () => {
 });
 
 // With 4,000 keys for a member, chance explains 1.5 %; 10 % is more than six times as much.
-test('the load of ten members with any names is within 10 % of even', () => {
+test('the load of ten members with any names is within 10 % of even', async () => {
   const numbered = fc
     .tuple(fc.string(), fc.nat(), fc.string())
     .map(([head, first, tail]) =>
       Array.from({ length: 10 }, (_, at) => head + (first + at) + tail),
     );
   const any = fc.uniqueArray(fc.string({ unit: 'grapheme' }), { minLength: 10, maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(numbered, any), fc.string(), (names, prefix) => {
       const list = names.map((name) => ({ member: { name }, weight: 1 }));
       expect(imbalance(list, prefix, 40_000)).toBeLessThan(0.1);
@@ -108,9 +108,9 @@ test('the load of ten members with any names is within 10 % of even', () => {
   );
 });
 
-test('the load follows the weights', () => {
+test('the load follows the weights', async () => {
   const weights = fc.array(fc.constantFrom(0.5, 1, 1.5, 2), { minLength: 2, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(weights, fc.string(), (all, head) => {
       const list = all.map((weight, at) => ({ member: { name: head + at }, weight }));
       expect(imbalance(list, 'user:', 60_000)).toBeLessThan(0.1);
@@ -119,9 +119,9 @@ test('the load follows the weights', () => {
   );
 });
 
-test('a text and its bytes in UTF-8 are the same key, even with lone surrogates', () => {
+test('a text and its bytes in UTF-8 are the same key, even with lone surrogates', async () => {
   const unit = fc.oneof(fc.nat(0xff), fc.nat(0xffff), fc.integer({ min: 0xd800, max: 0xdfff }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(unit), (units) => {
       const text = String.fromCharCode(...units);
       expect(hashKey(text)).toBe(hashKey(new TextEncoder().encode(text)));

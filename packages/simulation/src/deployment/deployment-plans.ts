@@ -17,7 +17,7 @@ import {
  * @example
  * ```js
  * const plans = deploymentPlans(fc, { nodes: ['a', 'b', 'c'], durationMs: 60_000 });
- * await fc.assert(fc.asyncProperty(plans, (plan) => survives(plan)));
+ * await fc.assert(fc.property(plans, (plan) => survives(plan)));
  * ```
  *
  * @param fc - the module `fast-check`, which this package does not load itself.

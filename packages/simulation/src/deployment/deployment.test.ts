@@ -1,6 +1,7 @@
 import { seededRng } from '@konsul/runtime';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { checkProperty } from '../../../../test/support/check-property.js';
 import { planEndMs } from '../fault-plan.js';
 import {
   applyFaultPlan,
@@ -176,13 +177,13 @@ describe('generated plans', () => {
     expect(Math.max(...lostCounts)).toBe(1);
   });
 
-  it('shrink to the fault that matters, which fast-check prints as text', () => {
+  it('shrink to the fault that matters, which fast-check prints as text', async () => {
     const keepsAddress = fc.property(deploymentPlans(fc, options), (plan) => {
       const { world } = deploy();
       world.run(applyFaultPlan(world, plan));
       return !['10.0.0.1', '10.0.0.2', '10.0.0.3'].includes(world.addressOf('x'));
     });
-    const { counterexample } = fc.check(keepsAddress, { seed: 1 });
+    const { counterexample } = await checkProperty(keepsAddress, { seed: 1 });
     expect(fc.stringify(counterexample?.[0])).toMatch(
       /^`\nat \d+ms for \d{1,3}ms reuse-address [abc] by x\n`$/,
     );

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
+import { checkProperty } from '../../../../test/support/check-property.js';
 import { applyFaultPlan } from '../fault-plan.js';
 import { parseAnyFaultPlan } from '../fault-plan-text.js';
 import { faultPlans } from '../fault-plans.js';
@@ -172,7 +173,7 @@ at 5ms for 10ms pause a
   test('leaves the page of the shrunk plan under fast-check, whose skips are no failures', async () => {
     const pageFile = join(folder, 'new', 'shrunk.html');
     const plans = faultPlans(fc, { nodes: ['a', 'b', 'c'], durationMs: 1000, types: ['pause'] });
-    const property = fc.asyncProperty(plans, (plan) =>
+    const property = fc.property(plans, (plan) =>
       runWorld({ seed: 1, pageFile }, (world) => {
         fc.pre(plan.length > 0);
         addIdleNodes(world);
@@ -180,7 +181,7 @@ at 5ms for 10ms pause a
         expect(plan.some(({ atMs }) => atMs >= 100)).toBe(false);
       }),
     );
-    const { errorInstance, numShrinks } = await fc.check(property, { seed: 1 });
+    const { errorInstance, numShrinks } = await checkProperty(property, { seed: 1 });
     const [, plan, file] = /fault plan:\n(.*)\npage: (.*)/s.exec(String(errorInstance)) ?? [];
     expect(numShrinks).toBeGreaterThan(1);
     expect(plan).toMatch(/^at 100ms for \d+ms pause \w$/);

@@ -2,6 +2,7 @@ import fs from 'node:fs';
 import net from 'node:net';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { checkProperty } from '../../../../test/support/check-property.js';
 import {
   type AnyFaultPlan,
   applyFaultPlan,
@@ -45,13 +46,13 @@ it('generated plans find that writeFileSync can leave a file empty, and shrink t
     ),
   );
   const holds = (defaults: string) =>
-    fc.asyncProperty(
+    fc.property(
       plans,
       async (plan) => !(await run(main, 1, plan, 2000, defaults)).found.includes(''),
     );
-  expect((await fc.check(holds('0.9'), { seed: 1, numRuns: 20 })).failed).toBe(false);
+  expect((await checkProperty(holds('0.9'), { seed: 1, numRuns: 20 })).failed).toBe(false);
   const [plan = []] =
-    (await fc.check(holds('0.10'), { seed: 1, numRuns: 36 })).counterexample ?? [];
+    (await checkProperty(holds('0.10'), { seed: 1, numRuns: 36 })).counterexample ?? [];
   expect(plan).toHaveLength(1);
   const { lines, hash } = await run(main, 1, plan, 2000);
   const at = lines.indexOf('crash process in writeFileSync');

@@ -5,8 +5,8 @@ import { formatAddress, isOfOneMachine, isSameAddress, parseAddress } from './ad
 import { AddressFilter, isCidr } from './address-filter.js';
 
 describe('addresses', () => {
-  test('are the same after printing and parsing', () => {
-    fc.assert(
+  test('are the same after printing and parsing', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.ipV4(), fc.ipV6()), (text) => {
         const bytes = parseAddress(text);
         if (bytes === undefined) throw new Error(`${text} was not read`);

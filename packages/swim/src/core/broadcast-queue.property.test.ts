@@ -65,8 +65,8 @@ const step = fc.oneof(
 );
 
 describe('the broadcast queue', () => {
-  test('gives the same results as a plain search through a list', () => {
-    fc.assert(
+  test('gives the same results as a plain search through a list', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const queue = new BroadcastQueue({ multiplier: 3, memberCount: () => 1 });
         const dumb = new DumbQueue(3);

@@ -25,7 +25,7 @@ const scenes = fc.record({
 
 test.each(['node', 'service', 'key'] as const)(
   'the sufficient rights on a list include the right on each %s',
-  (resource) => {
+  async (resource) => {
     const log = new StateLog();
     const content = { Datacenters: ['eu'], Services: ['a'], KeyPrefixes: ['ä', 'a😀', 'g'] };
     const entry = { kind: 'region', name: 'eu', content };
@@ -52,7 +52,7 @@ test.each(['node', 'service', 'key'] as const)(
       if (rights.demands[0]?.isPrefix === true) grantedCount += 1;
       return items.flat().every(may);
     });
-    fc.assert(property, { numRuns: 2000 });
+    await fc.assert(property, { numRuns: 2000 });
     expect(grantedCount).toBeGreaterThan(50);
   },
 );

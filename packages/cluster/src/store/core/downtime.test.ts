@@ -98,7 +98,7 @@ test('the wall clock is the one that a majority has reached', () => {
   expect(judge({ a, b: {}, c: {} }).wallMs).toBe(0);
 });
 
-test('a minority of wrong clocks never adds time, whoever answers', () => {
+test('a minority of wrong clocks never adds time, whoever answers', async () => {
   const voter = fc.constantFrom(RIGHT, NONE, undefined);
   const wrong = fc.integer({ min: -1e12, max: 1e12 }).map((timeMs) => at(timeMs));
   const property = fc.property(fc.tuple(wrong, wrong, voter, voter, voter), (all) => {
@@ -107,7 +107,7 @@ test('a minority of wrong clocks never adds time, whoever answers', () => {
     expect(timeMs).toBeLessThanOrEqual(OWN + GAP);
     if (all.slice(2).every((one) => one === RIGHT)) expect(timeMs).toBe(OWN + GAP);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('rows with an end and waiting jobs depend on time', () => {

@@ -64,7 +64,7 @@ async function harm(disk: VirtualDisk, seed: number): Promise<void> {
 describe('the examination of a log', () => {
   it('finds damage exactly where opening refuses the log, and an incomplete end where opening cuts, and changes nothing', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(1_000), fc.nat(100_000), fc.nat(2), async (log, seed, harmCount) => {
+      fc.property(fc.nat(1_000), fc.nat(100_000), fc.nat(2), async (log, seed, harmCount) => {
         const disk = await written(log);
         for (let at = 0; at < harmCount; at += 1) await harm(disk, seed + at);
         const { segments, findings, index } = await surveyLog(disk, directory);

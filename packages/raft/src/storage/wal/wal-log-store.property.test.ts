@@ -185,7 +185,7 @@ function plain<T>(value: T): T {
 describe('write-ahead log', () => {
   it('has the same contents as a list, over new segments, truncations, restarts and crashes', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.nat(),
         fc.array(operation, { minLength: 1, maxLength: 40 }),
         async (seed, operations) => {

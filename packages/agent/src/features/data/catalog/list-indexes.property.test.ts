@@ -5,11 +5,11 @@ import { ListIndexes } from './list-indexes.js';
 const START_MS = 1_800_000_000_000;
 const hashes = fc.constantFrom(5, 1_000_000, 77, 2 ** 47 + 9);
 
-test('the index of a query rises with each change, and with nothing else', () => {
+test('the index of a query rises with each change, and with nothing else', async () => {
   // The last hash has the same lower bits as the first.
   const hash = fc.oneof(hashes, fc.constant(2 ** 30 + 5));
   const steps = fc.array(fc.record({ hash, stepMs: fc.integer({ min: -5000, max: 5000 }) }));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const indexes = new ListIndexes();
       let last = { hash: -1, index: 0 };
@@ -25,9 +25,9 @@ test('the index of a query rises with each change, and with nothing else', () =>
   );
 });
 
-test('a caller that moves between agents with different clocks wakes only for changes', () => {
+test('a caller that moves between agents with different clocks wakes only for changes', async () => {
   const steps = fc.array(fc.record({ hash: hashes, agent: fc.constantFrom(0, 1) }));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const agents = [new ListIndexes(), new ListIndexes()] as const;
       let last = { hash: -1, index: 0 };

@@ -152,9 +152,9 @@ function plainList(state: State, may: AclPermissions, rack: string): Map<string,
   return list;
 }
 
-test('the list of services equals the plain computation after every change', () => {
+test('the list of services equals the plain computation after every change', async () => {
   const start = filled(3 * DIGEST_COUNT_MAX);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(steps, callers), { minLength: 8, maxLength: 25 }), (all) => {
       const log = Object.assign(new StateLog(), start);
       const earlier = [log.state];

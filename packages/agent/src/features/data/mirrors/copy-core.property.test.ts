@@ -19,7 +19,7 @@ const event = fc.oneof(
 
 test('a copy is a past state of its source, shrinks only on purpose, and catches up', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { minLength: 20, maxLength: 60 }), async (events) => {
+    fc.property(fc.array(event, { minLength: 20, maxLength: 60 }), async (events) => {
       const pair = new MirroredPair({ entry: { countMax: 3, bytesMax: 999 } });
       const { source, reader } = pair;
       let backup = source.holder.state;

@@ -25,11 +25,11 @@ test('without a duration all callers come at once', () => {
   expect(returns.step({ place, isUsable: true }, 0)).toBe(1);
 });
 
-test('a place gets no caller while it is away, then more and more, and all after the duration', () => {
+test('a place gets no caller while it is away, then more and more, and all after the duration', async () => {
   const lookups = fc.array(
     fc.record({ isUsable: fc.boolean(), pauseMs: fc.integer({ min: 0, max: DURATION_MS / 2 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(lookups, (steps) => {
       const returns = new GradualReturn(DURATION_MS);
       let nowMs = 0;

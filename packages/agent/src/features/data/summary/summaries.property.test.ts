@@ -51,8 +51,8 @@ const step = fc.oneof(
   }),
 );
 
-test('whatever happens, another datacenter knows all services once the changes end', () => {
-  fc.assert(
+test('whatever happens, another datacenter knows all services once the changes end', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const datacenter = new Datacenter();
       for (const at of [0, 1]) datacenter.restart(at);

@@ -71,7 +71,7 @@ test('many drills do not push the holder out of the record', () => {
   expect(statuses(record)).toMatchObject({ ...RECOVERED, copy19: 'duplicate' });
 });
 
-test('records merge alike in any order, and admit one cluster at most', () => {
+test('records merge alike in any order, and admit one cluster at most', async () => {
   const time = fc.integer({ min: 1, max: 30 });
   const id = fc.constantFrom('a', 'b', 'c');
   const maybe = <Value>(value: fc.Arbitrary<Value>) => fc.option(value, { nil: undefined });
@@ -89,7 +89,7 @@ test('records merge alike in any order, and admit one cluster at most', () => {
   const record = fc
     .record({ clusters: fc.array(facts, { minLength: 1, maxLength: 4 }), choice })
     .map((parts) => mergeRecords(emptyRecord('dc2'), { ...emptyRecord('dc2'), ...parts }));
-  fc.assert(
+  await fc.assert(
     fc.property(record, record, record, (x, y, z) => {
       const all = mergeRecords(mergeRecords(x, y), z);
       expect(mergeRecords(mergeRecords(z, y), x)).toEqual(all);

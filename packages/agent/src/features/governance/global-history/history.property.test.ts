@@ -68,8 +68,8 @@ const writes = fc.array(
   },
 );
 
-test('the history is the end of a full record of all changes, and stays within its size', () => {
-  fc.assert(
+test('the history is the end of a full record of all changes, and stays within its size', async () => {
+  await fc.assert(
     fc.property(writes, fc.constantFrom(4500, 1_000_000), (all, bytesMax) => {
       const log = Object.assign(new StampingLog(), { bytesMax });
       const record = new Map(KEYS.map((key) => [key, [{ text: 'absent', writer: '?' }]]));

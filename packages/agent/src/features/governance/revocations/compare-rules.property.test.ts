@@ -30,9 +30,9 @@ const demands: readonly AclDemand[] = ACCESSES.flatMap((access) => [
   ...(['operator', 'mesh', 'acl'] as const).map((resource) => ({ resource, name: '', access })),
 ]);
 
-test('the comparison agrees with trying all names', () => {
+test('the comparison agrees with trying all names', async () => {
   const policies = fc.constantFrom('allow', 'deny');
-  fc.assert(
+  await fc.assert(
     fc.property(rules, rules, rules, policies, (both, lost, gained, defaultPolicy) => {
       const texts = { before: [...both, ...lost], after: [...both, ...gained] };
       const [was = [], is = []] = [texts.before, texts.after].map((all) => {

@@ -46,9 +46,9 @@ function allowed(own: Sources, fallback: Sources, byDefault: boolean): readonly 
   });
 }
 
-test('no request passes afterwards that was refused before', () => {
+test('no request passes afterwards that was refused before', async () => {
   const seen = fc.subarray(NAMES);
-  fc.assert(
+  await fc.assert(
     fc.property(sources, sources, sources, seen, fc.boolean(), (ours, theirs, all, known, open) => {
       const after = allowed(narrowed(ours, theirs, all, known), all, open);
       expect(allowed(ours, all, open)).toEqual(expect.arrayContaining([...after]));
@@ -57,8 +57,8 @@ test('no request passes afterwards that was refused before', () => {
   );
 });
 
-test('a source that the primary has changed stays, and of the others no plain allow survives its removal', () => {
-  fc.assert(
+test('a source that the primary has changed stays, and of the others no plain allow survives its removal', async () => {
+  await fc.assert(
     fc.property(sources, sources, sources, fc.subarray(NAMES), (ours, theirs, all, seen) => {
       const after = narrowed(ours, theirs, all, seen);
       for (const name of NAMES) {

@@ -4,7 +4,7 @@ import { PatternSet, PrefixSet } from './name-sets.js';
 
 const word = fc.string({ unit: fc.constantFrom('a', 'b', '*'), maxLength: 4 });
 
-test('lookups give the results of a scan', () => {
+test('lookups give the results of a scan', async () => {
   const agrees = fc.property(fc.array(word, { maxLength: 6 }), word, (list, text) => {
     const prefixes = new PrefixSet(list);
     expect(prefixes.covers(text)).toBe(list.some((one) => text.startsWith(one)));
@@ -15,5 +15,5 @@ test('lookups give the results of a scan', () => {
       sources.some((one) => new RegExp(`^${one}$`).test(text)),
     );
   });
-  fc.assert(agrees, { numRuns: 2000 });
+  await fc.assert(agrees, { numRuns: 2000 });
 });

@@ -47,8 +47,8 @@ const anyGroups = fc.oneof(
   groups([''], ['1', '2']),
 );
 
-test('a step keeps the quorum, the vote of the leader and the smallest number of voters', () => {
-  fc.assert(
+test('a step keeps the quorum, the vote of the leader and the smallest number of voters', async () => {
+  await fc.assert(
     fc.property(anyGroups, countMins, fc.boolean(), (before, countMin, isSettled) => {
       const after = afterStep(before, planVotes(before, { countMin, isSettled }));
       const promoted = after.filter((one, at) => one.isVoter && !before[at]?.isVoter);
@@ -65,10 +65,10 @@ test('a step keeps the quorum, the vote of the leader and the smallest number of
   );
 });
 
-test('a group that survives a failure still does after a step', () => {
+test('a group that survives a failure still does after a step', async () => {
   const survives = (group: readonly Candidate[]): boolean =>
     (healthyOf(votersOf(group)).length - 1) * 2 > votersOf(group).length;
-  fc.assert(
+  await fc.assert(
     fc.property(anyGroups.filter(survives), countMins, (before, countMin) => {
       expect(groupsUntilRest(before, countMin).every(survives)).toBe(true);
     }),
@@ -76,8 +76,8 @@ test('a group that survives a failure still does after a step', () => {
   );
 });
 
-test('autopilot comes to rest in a few steps, and never returns to a former group', () => {
-  fc.assert(
+test('autopilot comes to rest in a few steps, and never returns to a former group', async () => {
+  await fc.assert(
     fc.property(anyGroups, countMins, (first, countMin) => {
       const passed = groupsUntilRest(first, countMin).map((group) => JSON.stringify(group));
       expect(new Set(passed).size).toBe(passed.length);
@@ -86,8 +86,8 @@ test('autopilot comes to rest in a few steps, and never returns to a former grou
   );
 });
 
-test('at rest, another leader or order of the servers moves no vote', () => {
-  fc.assert(
+test('at rest, another leader or order of the servers moves no vote', async () => {
+  await fc.assert(
     fc.property(anyGroups, countMins, fc.nat(), (first, countMin, pick) => {
       const rest = groupsUntilRest(first, countMin).at(-1) ?? [];
       const able = healthyOf(votersOf(rest));
@@ -99,8 +99,8 @@ test('at rest, another leader or order of the servers moves no vote', () => {
   );
 });
 
-test('at rest, every zone with a healthy server votes, and three healthy servers do', () => {
-  fc.assert(
+test('at rest, every zone with a healthy server votes, and three healthy servers do', async () => {
+  await fc.assert(
     fc.property(groups(['a', 'b', 'c'], [''], ['well', 'well', 'failed']), (first) => {
       const voters = votersOf(groupsUntilRest(first, 3).at(-1) ?? []);
       expect(voters.length).toBeLessThanOrEqual(3);

@@ -45,7 +45,7 @@ test("an event is encoded as Consul's agents encode it", () => {
   expect(decodeEvent(BYTES, 7)).toEqual({ ...event, payload: Uint8Array.of(0x31) });
 });
 
-test('every event is read back unchanged', () => {
+test('every event is read back unchanged', async () => {
   const text = fc.string({ unit: 'grapheme' });
   const events = fc.record({
     id: fc.uuid(),
@@ -57,15 +57,15 @@ test('every event is read back unchanged', () => {
     version: fc.nat(),
     time: fc.constant(3),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(events, (sent) => {
       expect(decodeEvent(encodeEvent(sent), 3)).toEqual(sent);
     }),
   );
 });
 
-test('any bytes are read or refused without an error', () => {
-  fc.assert(
+test('any bytes are read or refused without an error', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.nat(), (bytes, at) => {
       decodeEvent(bytes, 1);
       const damaged = Uint8Array.from(BYTES);

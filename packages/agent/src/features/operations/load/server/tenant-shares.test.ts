@@ -123,7 +123,7 @@ describe('the count of writable bytes', () => {
   );
 
   test('equals the sum over all rows after each change', async () => {
-    const property = fc.asyncProperty(fc.array(rule), fc.array(change), async (rules, changes) => {
+    const property = fc.property(fc.array(rule), fc.array(change), async (rules, changes) => {
       const [hub, counter, may] = [new Hub(), new WritableBytes(), rightsOf(rules.join('\n'))];
       for (const commands of changes) {
         for (const command of commands) hub.apply(command);

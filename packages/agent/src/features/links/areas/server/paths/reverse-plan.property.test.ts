@@ -73,8 +73,8 @@ class World {
 }
 
 describe('a server that cannot be dialled', () => {
-  test('has two idle connections with each server soon after any trouble, and never dials twice at once', () => {
-    fc.assert(
+  test('has two idle connections with each server soon after any trouble, and never dials twice at once', async () => {
+    await fc.assert(
       fc.property(events, fc.integer(), (list, seed) => {
         const world = new World(seed);
         for (const { afterMs, name, kind } of list) {
