@@ -75,9 +75,9 @@ test('calls are spread over the nearest datacenter, and follow the list', async 
   const { ask, askOften } = connect();
   await expect.poll(async () => new Set(await askOften(10))).toEqual(new Set(['a', 'b']));
   agent.setInstances({ datacenter: 'dc2', port: far.port });
-  await expect.poll(ask).toBe('far');
+  await expect.poll(() => ask()).toBe('far');
   agent.setInstances();
-  await expect.poll(ask).toMatch(/UNAVAILABLE.*"web" has no healthy instance/);
+  await expect.poll(() => ask()).toMatch(/UNAVAILABLE.*"web" has no healthy instance/);
   const waiting = ask({}, new grpc.Metadata({ waitForReady: true }));
   agent.setInstances({ datacenter: 'dc1', port: a.port });
   expect(await waiting).toBe('a');

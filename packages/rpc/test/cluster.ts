@@ -96,7 +96,7 @@ export class Cluster {
   socket(to: Endpoint): { socket: Socket; received: () => Buffer; closed: Promise<void> } {
     const socket = connect(to.port, to.host);
     const chunks: Buffer[] = [];
-    socket.on('data', (chunk) => chunks.push(chunk));
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk));
     socket.on('error', () => undefined);
     const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
     this.#closers.push(() => socket.destroy());

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { Duplex, PassThrough } from 'node:stream';
+import { duplexPair } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { createAuthority } from '../../../test/support/certificate-authority.js';
@@ -22,10 +22,9 @@ let tlsHello: Buffer;
 beforeAll(async () => {
   const authority = await createAuthority('Test CA');
   tls = createTlsCredentials(await authority.issue({ dnsName: 'server.dc1.consul' }));
-  const writable = new PassThrough();
-  const socket = Duplex.from({ readable: new PassThrough(), writable });
+  const [socket, otherEnd] = duplexPair();
   const client = connectTls({ socket }).on('error', () => undefined);
-  [tlsHello] = await once(writable, 'data');
+  [tlsHello] = await once(otherEnd, 'data');
   client.destroy();
 });
 

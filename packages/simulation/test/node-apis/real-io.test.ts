@@ -58,7 +58,7 @@ describe('with interceptsNodeApis', () => {
       'sharing a port by reuseAddr or reusePort is not',
       () => [1, 2].map(() => dgram.createSocket({ type: 'udp4', reuseAddr: true }).bind(53, HOST)),
     ],
-    ['Atomics.waitAsync is not', () => Reflect.get(Atomics, 'waitAsync')()],
+    ['Atomics.waitAsync is not', () => Reflect.apply(Atomics.waitAsync, Atomics, [])],
     ['dns.lookupService is not', () => lookupService(HOST, 80, String)],
     ['fs.write is not', () => write(99, 'x', String)],
     ['a zlib stream older than the world is not', () => early.gzip.end('x')],

@@ -7,6 +7,7 @@ import {
   createServer as createHttp2Server,
   type Http2SecureServer,
   type Http2Server,
+  type ServerHttp2Stream,
 } from 'node:http2';
 import {
   type AddressInfo,
@@ -340,7 +341,7 @@ describe('gRPC', () => {
    */
   async function serveHealth(): Promise<number> {
     const server = createHttp2Server();
-    server.on('stream', (stream) => {
+    server.on('stream', (stream: ServerHttp2Stream) => {
       const chunks: Buffer[] = [];
       stream.on('data', (chunk: Buffer) => chunks.push(chunk));
       stream.on('end', () => {

@@ -59,7 +59,7 @@ function overHttp2(
   scheme = 'http',
 ): Promise<unknown> {
   const server = scheme === 'http' ? http2.createServer() : http2.createSecureServer(valid);
-  server.on('stream', (stream) => answer(stream.on('error', String)));
+  server.on('stream', (stream: http2.ServerHttp2Stream) => answer(stream.on('error', String)));
   return serving(server, (port) => {
     const session = http2.connect(`${scheme}://${HOST}:${port}`, { ca }).on('error', String);
     return Promise.resolve(use(session)).finally(() => session.destroy());

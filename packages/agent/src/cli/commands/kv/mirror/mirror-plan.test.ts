@@ -66,7 +66,8 @@ describe('an answer of the source', () => {
 });
 
 describe('a mirror', () => {
-  const entries = fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd'), fc.constantFrom('1', '2'));
+  const keys = fc.constantFrom<string>('a', 'b', 'c', 'd');
+  const entries = fc.dictionary(keys, fc.constantFrom('1', '2'));
 
   test.prop([entries, entries, entries])(
     'copies every key of the source, and deletes only keys that are still as it wrote them',

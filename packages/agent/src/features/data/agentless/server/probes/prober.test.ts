@@ -1,6 +1,6 @@
 // Probes with TLS or gRPC use the real machine. They go to listeners of this test on loopback.
 import { once } from 'node:events';
-import { createServer as createHttp2Server } from 'node:http2';
+import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import type { TLSSocket } from 'node:tls';
@@ -57,7 +57,7 @@ test("a probe with TLS names the check's host, and shows no certificate", async 
 test('a gRPC probe dials the tested address, and quotes no message', async () => {
   const server = createHttp2Server();
   let health: number | undefined;
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.resume().on('error', () => undefined);
     const refusal = health === undefined && { 'grpc-status': '5', 'grpc-message': 'secret' };
     stream.respond({ ':status': 200, ...refusal });
