@@ -35,6 +35,40 @@ test('undici’s default dispatcher gives each node its own connections, and eac
   }
 });
 
+test('the default dispatcher serves the handlers of undici 7, with their pauses and errors', async () => {
+  const world = openWorld(({ url, socket }, response) => {
+    if (url !== '/') return void socket.destroy();
+    response.setHeader('name', 'value').addTrailers({ last: 'field' });
+    response.write('body');
+    response.end();
+  });
+  const callsFor = (path: string): Promise<unknown[]> =>
+    new Promise((resolve) => {
+      const calls: unknown[] = [];
+      const handler = {
+        onConnect: () => calls.push('connect'),
+        onHeaders(status: number, fields: Buffer[], resume: () => void) {
+          calls.push(`${status} ${fields.slice(0, 2)}`);
+          setTimeout(() => calls.push('resume') && resume(), 100);
+          return false;
+        },
+        onData: (bytes: Buffer) => calls.push(String(bytes)),
+        onComplete: (trailers: Buffer[]) => resolve([...calls, String(trailers)]),
+        onError: ({ message }: Error) => resolve([...calls, message]),
+      };
+      const request = { origin: 'http://server', path, method: 'GET' };
+      undici.getGlobalDispatcher().dispatch(request, handler as never);
+    });
+  expect(await call(world, 'a', () => callsFor('/'))).toEqual([
+    'connect',
+    '200 name,value',
+    'resume',
+    'body',
+    'last,field',
+  ]);
+  expect(await call(world, 'a', () => callsFor('/cut'))).toEqual(['connect', 'other side closed']);
+});
+
 test('a RetryAgent repeats a request, and warns when a later world shares undici’s timer', async () => {
   // Other tests of this process use undici on real time.
   const { reset } = createRequire(import.meta.url)('undici/lib/util/timers');
