@@ -212,10 +212,9 @@ export const BINDING_CALLS: Readonly<Record<string, BindingCall>> = {
       () => false,
     ),
   ),
-  // Some versions pass the binding before the path.
-  internalModuleStat: reads('stat', '..', (files, ...values: Path[]) =>
+  internalModuleStat: reads('stat', '.', (files, path: Path) =>
     orElse(
-      () => Number(files.find(values.at(-1) ?? '').entry.type === 'directory'),
+      () => Number(files.find(path).entry.type === 'directory'),
       () => -2,
     ),
   ),

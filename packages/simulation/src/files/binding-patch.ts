@@ -27,7 +27,7 @@ interface FileBinding {
 }
 
 /** Only Node's module loader calls these, and they only read. */
-const OF_LOADER = /^(internalModuleReadJSON|legacyMainResolve|getFormatOfExtensionlessFile)$/;
+const OF_LOADER = /^(legacyMainResolve|getFormatOfExtensionlessFile)$/;
 /** The hook for asynchronous resources sees their instances. */
 const CLASSES = /^(FSReqCallback|FileHandle|StatWatcher)$/;
 

@@ -7,9 +7,6 @@ import type { Path, ProcessFiles } from './process-files.js';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, O_CREAT, O_EXCL, O_RDONLY, O_WRONLY } = constants;
 
-/** From 1.49 on, libuv copies the times before the content, so an empty copy keeps them. */
-const copiesTimes = (): boolean => Number(process.versions.uv.split('.')[1]) >= 49;
-
 /** As in libuv, a copy that fails after it has opened the target removes it. */
 export function copyFile(files: ProcessFiles, from: Path, to: Path, mode: number): void {
   const source = openFile(files, from, O_RDONLY, 0);
@@ -21,7 +18,8 @@ export function copyFile(files: ProcessFiles, from: Path, to: Path, mode: number
     if (target.entry.type === 'file' && target.entry.content.sizeBytes > 0) target.truncate(0);
     const { atimeMs, mtimeMs } = source.entry;
     target.entry.mode = source.entry.mode;
-    if (copiesTimes()) Object.assign(target.entry, { atimeMs, mtimeMs });
+    // libuv copies the times before the content, so an empty copy keeps them.
+    Object.assign(target.entry, { atimeMs, mtimeMs });
     target.write(source.read(Number.POSITIVE_INFINITY));
   } catch (error) {
     unlink(files, to);

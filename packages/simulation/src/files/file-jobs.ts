@@ -1,4 +1,4 @@
-// Node 26 reads and writes a whole file in one native job. A node opens the file instead, as on earlier versions.
+// Node reads and writes a whole file in one native job. A node opens the file instead, as Node 26.0 does, which has no such jobs.
 import fs from 'node:fs';
 import { binding } from '../node-apis/internals.js';
 import type { Patches } from '../node-apis/patches.js';

@@ -1,4 +1,4 @@
-import { type ProcessWorld, stopTracking } from '../node-apis/node-process.js';
+import type { ProcessWorld } from '../node-apis/node-process.js';
 import { Patches } from '../node-apis/patches.js';
 import { hasDefaultsOf } from '../world-defaults.js';
 import { patchFileBinding } from './binding-patch.js';
@@ -25,7 +25,5 @@ export function guardRealDisk(world: ProcessWorld): () => void {
 /** Named imports stay as they are: at the time of a collection, an update would pick up the mocks of some test. */
 function release(): void {
   worldCount -= 1;
-  if (worldCount > 0) return;
-  patches.restore();
-  stopTracking();
+  if (worldCount === 0) patches.restore();
 }

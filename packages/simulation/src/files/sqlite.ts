@@ -5,7 +5,7 @@ import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';
 import { constructInNodes, warnOfRealDisk, withFiles } from './with-files.js';
 
 interface Database {
-  location?(): string | null;
+  location(): string | null;
   function(name: string, options: object, run: (...values: never[]) => unknown): void;
   prepare(sql: string): { setReadBigInts(isOn: boolean): void; get(...values: unknown[]): unknown };
 }
@@ -59,7 +59,7 @@ export function patchSqlite(patches: Patches, sqlite: object): void {
   };
   refuseForeignStatements(patches, Reflect.get(sqlite, 'StatementSync').prototype);
   withFiles(patches, prototype, 'applyChangeset', ({ files, self, real }, ...values) =>
-    (self as Database).location?.() ? files.refuse('node:sqlite on a file') : real(...values),
+    (self as Database).location() ? files.refuse('node:sqlite on a file') : real(...values),
   );
   for (const name of ['exec', 'prepare']) {
     withFiles(
@@ -68,7 +68,7 @@ export function patchSqlite(patches: Patches, sqlite: object): void {
       name,
       ({ files, self, real }, sql: unknown, ...rest: unknown[]) => {
         const database = self as Database;
-        if (database.location?.()) files.refuse('node:sqlite on a file');
+        if (database.location()) files.refuse('node:sqlite on a file');
         const word = USES_FILE.exec(String(sql).replace(TEXTS_AND_COMMENTS, ' '))?.[1];
         if (word) files.refuse(`${/^a/i.test(word) ? 'ATTACH' : 'VACUUM INTO'} of node:sqlite`);
         if (!prepared.has(database)) followNode(database, files, compute);

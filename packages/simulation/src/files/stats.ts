@@ -40,7 +40,7 @@ export function statValues(entry: Entry, isBig: boolean): Values {
   });
   const format = FORMATS[entry.type];
   const all = [1, format | mode, linkCount, uid, gid, 0, BLOCK_BYTES, ino, size, blocks, ...times];
-  // The `realpathSync` of some versions reads the mode from the array of the latest call.
+  // The `realpathSync` of Node 26.0 reads the mode from the array of the latest call.
   sharedValues ??= binding<{ statValues: Float64Array }>('fs').statValues;
   sharedValues.set(all);
   return typed(all, isBig);
@@ -50,7 +50,7 @@ export function statFsValues({ disk }: ProcessFiles, isBig: boolean): Values {
   const total = disk.state.options.capacityBytes ?? UNLIMITED_BYTES;
   const free = Math.floor(Math.max(0, Math.min(total, disk.roomBytes())) / BLOCK_BYTES);
   const counts = [Math.floor(total / BLOCK_BYTES), free, free, INODE_COUNT, INODE_COUNT];
-  // Later versions of Node report the size of fragments, too.
+  // Node 26.0 does not report the size of fragments.
   const hasFragments = binding<{ statFsValues: Values }>('fs').statFsValues.length > 7;
   return typed([EXT4_MAGIC, BLOCK_BYTES, ...(hasFragments ? [BLOCK_BYTES] : []), ...counts], isBig);
 }

@@ -24,7 +24,7 @@ export interface Controller {
   rawHeaders: Buffer[];
 }
 
-/** The callbacks of a request since undici 7. Undici 8, which Node 26 has, knows only these. */
+/** The callbacks of a request since undici 7. Undici 8, which Node has, knows only these. */
 export interface CurrentHandler {
   onRequestStart(controller: Controller, context: object): void;
   onRequestUpgrade?(controller: Controller, status: number, headers: object, socket: Duplex): void;
@@ -34,7 +34,7 @@ export interface CurrentHandler {
   onResponseError?(controller: Controller, error: Error): void;
 }
 
-/** The callbacks of a request up to undici 7. Returning false pauses the response. */
+/** The callbacks of a request up to undici 7, which a program may bring. Returning false pauses the response. */
 interface LegacyHandler {
   onConnect(abort: (reason?: Error) => void): void;
   onUpgrade?(status: number, headers: Buffer[], socket: Duplex): void;

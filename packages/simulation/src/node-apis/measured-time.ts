@@ -92,6 +92,7 @@ function patchDateFormats(patches: Patches): void {
 
 function patchTemporal(patches: Patches): void {
   const temporal: Temporal | undefined = Reflect.get(globalThis, 'Temporal');
+  // Node can be built without it.
   if (temporal === undefined) return;
   const { Now, Instant } = temporal;
   const instant = ({ node }: Call): Instant => Instant.fromEpochMilliseconds(wallMs(node));

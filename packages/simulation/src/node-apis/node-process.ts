@@ -20,16 +20,12 @@ export function outsideNodes<Value>(work: () => Value): Value {
 }
 
 /**
- * Must be called after an uncaught exception. Node 24 does not restore the context of a callback that has thrown,
- * and connections that the test accepts later would inherit it. Earlier versions keep the context on a resource, and need no help.
+ * Must be called after an uncaught exception. Node does not restore the context of a callback that has thrown,
+ * and connections that the test accepts later would inherit it.
+ * With `--no-async-context-frame`, the context lies on a resource of the node, and must stay there.
  */
 export function leaveAfterThrow(): void {
   if (!('kResourceStore' in current)) current.enterWith(undefined);
-}
-
-/** On Node 20, tracking the current node slows down every promise of the program. */
-export function stopTracking(): void {
-  current.disable();
 }
 
 export type UncaughtOrigin = 'uncaughtException' | 'unhandledRejection';
@@ -137,7 +133,7 @@ export function pidOf({ host }: NodeProcess): number {
   return PID_MIN + host.incarnation;
 }
 
-export function notSimulated(call: string): Error {
+function notSimulated(call: string): Error {
   return new Error(`${call} is not simulated; call it outside of the node, or in node.offload`);
 }
 

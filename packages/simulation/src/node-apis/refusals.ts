@@ -1,11 +1,10 @@
 import { hasOwnFiles, refuseWithoutFiles } from '../files/process-files.js';
 import { longStack } from './internals.js';
-import { currentProcess, type NodeProcess, notSimulated } from './node-process.js';
+import { currentProcess, type NodeProcess } from './node-process.js';
 import type { Patches } from './patches.js';
 import { isProbe, probeProcess } from './process-probe.js';
 import { asynchronousFileFunctions, builtin, functionsOf } from './real-io.js';
 
-const IMPORT = 'import() of a new module';
 const REFUSED: Readonly<Record<string, RegExp>> = {
   child_process: /^(exec|spawn|fork)/,
   'child_process.ChildProcess.prototype': /^spawn$/,
@@ -20,11 +19,9 @@ export function patchRefusals(patches: Patches): void {
   for (const { owner, name, call } of listed)
     patches.inNodes(owner, name, ({ node }) => node.refuse(call));
   for (const { owner, name, call } of asynchronousFileFunctions()) {
-    patches.inNodes(owner, name, ({ node, real }, ...values: unknown[]) => {
-      const mayBeImport = name === 'readFile' && typeof values[0] === 'object';
-      if (mayBeImport && isLoadingModule()) node.refuse(IMPORT);
-      return hasOwnFiles(node) ? real(...values) : refuseWithoutFiles(node, call);
-    });
+    patches.inNodes(owner, name, ({ node, real }, ...values: unknown[]) =>
+      hasOwnFiles(node) ? real(...values) : refuseWithoutFiles(node, call),
+    );
   }
   patches.inNodes(builtin('process'), 'kill', ({ node }, pid: number, signal: unknown) =>
     isProbe(node, pid, signal) ? probeProcess(node, pid) : node.refuse('process.kill'),
@@ -36,8 +33,8 @@ export function patchRefusals(patches: Patches): void {
       currentProcess()?.refuse('new Worker') ?? Reflect.construct(...values),
   });
   patches.set(threads, 'Worker', worker);
-  // The locks of Node 24 belong to the whole process, so nodes would wait for each other.
-  const locks = Object.getPrototypeOf(Reflect.get(threads, 'locks') ?? {});
+  // The locks belong to the whole process, so nodes would wait for each other.
+  const locks = Object.getPrototypeOf(builtin('worker_threads.locks'));
   for (const name of ['request', 'query'])
     patches.inNodes(locks, name, ({ node }) => node.refuse(`navigator.locks.${name}`));
 }
@@ -52,17 +49,11 @@ export function refuseResource(
   void Promise.resolve().then(() => isReal() && node.host.fail(describe(type, origin)));
 }
 
-/** On Node 20, `import()` reads its file with the public `readFile`. */
-function isLoadingModule(): boolean {
-  return String(longStack().stack).includes('node:internal/modules/esm/load:');
-}
-
 function describe(type: string, origin: Error): Error {
   // The patch of the file binding lies between the hook and Node's own frames.
   const stack = String(origin.stack).replace(/(emitInitNative.*)(\n +at (?!.*\bnode:).*)+/, '$1');
   // Of Node's own frames below the hook, the outermost with a name is the function that the program called.
   const frames = /(?:\n +at (?:.*\bnode:|new Promise ).*)+/.exec(stack)?.[0] ?? type;
-  if (frames.includes('modules/esm')) return notSimulated(IMPORT);
   const call =
     frames
       .split(' at ')

@@ -49,7 +49,7 @@ function placeInSource(place: string, script: string, line: string, column: stri
   return [source.filename, ...source.locate([Number(line), Number(column)])].join(':');
 }
 
-/** Early releases of Node 20 do not publish their own function. */
+/** Node's format, for a process in which a library has cleared `Error.prepareStackTrace`. */
 function formatPlainly(error: Error, sites: NodeJS.CallSite[]): string {
   return [Error.prototype.toString.call(error), ...sites].join('\n    at ');
 }

@@ -9,7 +9,7 @@ import {
 } from './node-process.js';
 import type { Patches } from './patches.js';
 
-/** Holds the node that created a promise. Since Node 24, a rejection has only the context of the code that rejects. */
+/** Holds the node that created a promise. A rejection has only the context of the code that rejects. */
 const CREATOR: unique symbol = Symbol('simulated node');
 type Tagged = { [CREATOR]?: NodeProcess };
 

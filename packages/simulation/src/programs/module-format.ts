@@ -5,7 +5,6 @@ import { outsideNodes } from '../node-apis/node-process.js';
 import { type CompiledFile, compileEsModule, compileFile, declaredFormat } from './compile.js';
 import { attempt } from './node-error.js';
 import { readText } from './package-files.js';
-import { requiresEsModules } from './real-node.js';
 import { resolveImport, resolveRequire } from './resolve.js';
 
 const settled = new WeakMap<CompiledFile, CompiledFile>();
@@ -28,7 +27,7 @@ function cannotRequire(path: string, seen: Set<string>): boolean {
   seen.add(path);
   const file = attempt(() => compileFile(path));
   if (file?.format === 'module') {
-    if (file.links.hasAwait || !requiresEsModules()) return true;
+    if (file.links.hasAwait) return true;
     return [...file.links.requests.keys()].some((specifier) => {
       const target = attempt(() => fileURLToPath(resolveImport(specifier, path)));
       return target !== undefined && cannotRequire(target, seen);

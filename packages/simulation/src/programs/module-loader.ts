@@ -7,7 +7,6 @@ import { ModuleRecord } from './module-record.js';
 import type { ModuleHooks } from './module-syntax.js';
 import { nodeError } from './node-error.js';
 import { undeclaredVariables } from './program-global.js';
-import { requiresEsModules } from './real-node.js';
 import { resolveImport } from './resolve.js';
 import { isTypeScript } from './typescript.js';
 
@@ -43,8 +42,6 @@ export class ModuleLoader implements EsModules {
   }
 
   require(path: string): unknown {
-    if (!requiresEsModules())
-      throw nodeError('ERR_REQUIRE_ESM', `require() of ES Module ${path} not supported.`);
     const record = this.#load(pathToFileURL(path).href);
     if (record.isAsync()) {
       const problem = `require() cannot be used on an ESM graph with top-level await: ${path}`;

@@ -1,5 +1,5 @@
 // Node keeps these observers for the whole process. A program's see only its own start, and end with the world.
-import { AsyncLocalStorage, createHook, type HookCallbacks } from 'node:async_hooks';
+import { createHook, type HookCallbacks } from 'node:async_hooks';
 import diagnostics, { type Channel } from 'node:diagnostics_channel';
 import { currentProcess, type NodeProcess } from '../node-apis/node-process.js';
 
@@ -16,13 +16,6 @@ function onlyIn(node: NodeProcess, observer: Observer): Observer {
 /** The members of `node:async_hooks` for one start. */
 export function asyncHooksMembers(node: NodeProcess): object {
   return {
-    // Before Node 24, each storage that was ever used slows down every promise.
-    AsyncLocalStorage: class extends AsyncLocalStorage<unknown> {
-      constructor(...options: []) {
-        super(...options);
-        node.cleanups.add(() => this.disable());
-      }
-    },
     createHook(callbacks: HookCallbacks) {
       const { init = () => undefined } = callbacks;
       const hook = createHook({ ...callbacks, init: onlyIn(node, init as Observer) });

@@ -1,4 +1,3 @@
-import process from 'node:process';
 import { realGlobal } from '../node-apis/internals.js';
 import { ownCopy, replace } from './own-copy.js';
 
@@ -7,9 +6,7 @@ const ENUMERABLE =
   /^((set|clear)(Timeout|Interval|Immediate)|queueMicrotask|structuredClone|atob|btoa|performance|fetch|crypto|navigator)$/;
 
 /** The key under which `setGlobalDispatcher` of undici leaves a dispatcher for Node's `fetch`. */
-const DISPATCHER = Symbol.for(
-  `undici.globalDispatcher.${Number.parseInt(process.versions['undici'] ?? '', 10) >= 8 ? 2 : 1}`,
-);
+const DISPATCHER = Symbol.for('undici.globalDispatcher.2');
 
 /** Node's globals as they are now, without those that the test and its libraries have added. */
 export function standardGlobals(): object {

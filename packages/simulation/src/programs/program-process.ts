@@ -57,8 +57,6 @@ export class ProgramProcess {
       replace(process, { [name]: () => node.refuse(`process.${name}`) });
     if (!hasOwnFiles(node))
       replace(process, { chdir: () => refuseWithoutFiles(node, 'process.chdir') });
-    if ('loadEnvFile' in process)
-      replace(process, { loadEnvFile: (file?: fs.PathLike) => this.#loadEnvFile(file) });
     this.process = replace(process as NodeJS.Process, {
       argv: [realProcess.execPath, path, ...args],
       execArgv: [],
@@ -75,6 +73,7 @@ export class ProgramProcess {
       reallyExit: (code = 0) => this.#unwind(() => this.#end(code)),
       abort: () => this.#unwind(() => this.#end(128 + constants.signals.SIGABRT)),
       kill: (pid: number, signal?: string | number) => this.#kill(pid, signal),
+      loadEnvFile: (file?: fs.PathLike) => this.#loadEnvFile(file),
       emitWarning: (...values: [string]) => this.#warn(...values),
       nextTick(callback: (...values: unknown[]) => void, ...values: unknown[]) {
         if (typeof callback !== 'function') realProcess.nextTick(callback);

@@ -14,10 +14,10 @@ import {
   refuseOwnPackage,
 } from './own-modules.js';
 import { foldersFrom, isFile, type Package, packageAt, packageOf } from './package-files.js';
-import { realModule, requiresEsModules } from './real-node.js';
+import { realModule } from './real-node.js';
 import { isTypeScript } from './typescript.js';
 
-const CONDITIONS = ['node', 'import', 'default'];
+const CONDITIONS = ['node', 'import', 'module-sync', 'default'];
 const found = new Map<string, string>();
 
 /** Returns a path, or a name that begins with `node:`. */
@@ -150,12 +150,9 @@ function match(map: object, key: string): string | null | undefined {
 function choose(target: unknown): string | null | undefined {
   if (typeof target === 'string' || target === null) return target;
   for (const [condition, value] of Object.entries(target ?? {})) {
-    const chosen = Array.isArray(target) || applies(condition) ? choose(value) : undefined;
+    const chosen =
+      Array.isArray(target) || CONDITIONS.includes(condition) ? choose(value) : undefined;
     if (chosen !== undefined) return chosen;
   }
   return undefined;
-}
-
-function applies(condition: string): boolean {
-  return condition === 'module-sync' ? requiresEsModules() : CONDITIONS.includes(condition);
 }

@@ -47,11 +47,12 @@ const PROGRAMS: Record<string, Program> = {
     return [
       fs.readdirSync(at, { recursive: true }).sort(),
       typed.map(({ parentPath, name }) => `${parentPath}/${name}`).sort(),
-      Reflect.get(fs, 'globSync')?.('**/f', { cwd: at }).sort(),
+      fs.globSync('**/f', { cwd: at }).sort(),
     ];
   },
   'temporary folders and files': async (at) => {
     const paths = [fs.mkdtempSync(`${at}/t-`), await fs.promises.mkdtemp(`${at}/t-`)];
+    // Node 26.0 lacks this function.
     const file = await Reflect.get(fs.promises, 'mkstemp')?.(`${at}/t-`);
     await file?.handle.close();
     if (file !== undefined) paths.push(file.path);

@@ -12,13 +12,11 @@ it('the guards of the real disk last as long as a node’s callback can run, and
   const outfile = `${path}.mjs`;
   const entryPoints = [SCRIPT];
   buildSync({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
-  const hasStorage = process.allowedNodeEnvironmentFlags.has('--localstorage-file');
-  const flags = hasStorage ? ['--experimental-webstorage', `--localstorage-file=${path}.db`] : [];
-  const values = ['--expose-gc', '--no-warnings', ...flags, outfile, path];
+  const values = ['--expose-gc', '--no-warnings', `--localstorage-file=${path}.db`, outfile, path];
   expect(JSON.parse(execFileSync(process.execPath, values, { encoding: 'utf8' }))).toEqual({
     storageOf08: 'no error',
     isRestoredBy08: true,
-    storage: hasStorage ? 'localStorage is not simulated' : 'no error',
+    storage: 'localStorage is not simulated',
     knownCall: 'no error',
     laterClass: expect.stringContaining('the native file function LaterJob'),
     laterFunction: expect.stringContaining('the native file function later'),

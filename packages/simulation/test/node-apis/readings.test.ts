@@ -13,11 +13,11 @@ const READINGS = `const os = require('os'), v8 = require('v8'), hooks = require(
     console.timeEnd();
     console.log(JSON.stringify({
       load: [os.cpus(), os.loadavg(), os.freemem(), os.totalmem(), os.availableParallelism()],
-      memory: [process.memoryUsage(), process.memoryUsage.rss(), process.availableMemory?.()],
+      memory: [process.memoryUsage(), process.memoryUsage.rss(), process.availableMemory()],
       usage: [process.cpuUsage(usage), process.resourceUsage(), process.getActiveResourcesInfo()],
       heap: [v8.getHeapStatistics(), v8.getHeapSpaceStatistics(), v8.getHeapCodeStatistics()],
       times: [performance.measure('all', 'start').duration, performance.eventLoopUtilization().idle, delay.min > 0],
-      years: [format.format(), format.formatToParts()[0].value, String(globalThis.Temporal?.Now.plainDateISO('UTC').year ?? 2020)],
+      years: [format.format(), format.formatToParts()[0].value, String(Temporal.Now.plainDateISO('UTC').year)],
     }));
     performance.clearMarks('start');
     performance.clearMeasures('all');

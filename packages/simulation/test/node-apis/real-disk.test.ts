@@ -1,6 +1,6 @@
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
-import Module, { createRequire } from 'node:module';
+import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import v8 from 'node:v8';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -132,6 +132,22 @@ it('Node’s loader reads real modules past the faults of a disk, and refuses th
   });
 });
 
+it('import() reads real modules past the faults of a disk, and refuses the node’s own', async () => {
+  // Vitest may rewrite an `import()` in this file.
+  const loader = writeProgram({
+    'load.cjs': 'module.exports = (specifier) => import(specifier)',
+    'a.mjs': 'export default performance.now()',
+  });
+  const load: (specifier: string) => Promise<{ default: number }> = require(loader);
+  const world = withFiles();
+  world.disk('a').inject({ operation: 'open', code: 'EIO' });
+  expect((await world.complete(world.runIn('a', () => load('./a.mjs')))).default).toBe(0);
+  await expectRefusal(/loading the node's own .*b\.mjs/, () => {
+    fs.writeFileSync(`${dirname(loader)}/b.mjs`, '');
+    return load('./b.mjs');
+  });
+});
+
 it('Jest’s loader and cache use real files past the faults of a disk, but its modules do not', async () => {
   vi.stubEnv('JEST_WORKER_ID', '1');
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -178,7 +194,7 @@ it.each<[string, (path: string) => unknown]>([
   await expectRefusal(`${name} is not simulated`, () => call(path));
 });
 
-it.runIf('enableCompileCache' in Module)('the compile cache says that it is disabled', () => {
+it('the compile cache says that it is disabled', () => {
   const path = `${guardedFolder()}/cache`;
   const world = withFiles();
   const { enableCompileCache, constants } = require('node:module');
@@ -187,7 +203,7 @@ it.runIf('enableCompileCache' in Module)('the compile cache says that it is disa
   );
 });
 
-describe.runIf(Module.isBuiltin('node:sqlite'))('node:sqlite', () => {
+describe('node:sqlite', () => {
   const open = (path = ':memory:') => new (require('node:sqlite').DatabaseSync)(path);
 
   it.each<[string, (path: string) => unknown]>([

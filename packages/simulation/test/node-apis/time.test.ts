@@ -125,16 +125,13 @@ it('code outside of nodes is untouched, and the last close restores the globals'
   for (const [at, value] of globals().entries()) expect(value).toBe(before[at]);
 });
 
-// Node has them since version 24.
-const locks = Reflect.get(globalThis, 'navigator')?.locks;
-if (locks !== undefined) {
-  it('the locks of the whole process are refused', async () => {
-    const world = openWorld();
-    void world.runIn('a', async () => locks.request('job', String)).catch(String);
-    await expect(world.runAsync(1)).rejects.toThrow('navigator.locks.request is not');
-    expect(await locks.request('job', () => 'outside')).toBe('outside');
-  });
-}
+it('the locks of the whole process are refused', async () => {
+  const { locks } = navigator;
+  const world = openWorld();
+  void world.runIn('a', async () => locks.request('job', String)).catch(String);
+  await expect(world.runAsync(1)).rejects.toThrow('navigator.locks.request is not');
+  expect(await locks.request('job', () => 'outside')).toBe('outside');
+});
 
 it('calls that would test nothing are refused', async () => {
   const world = openWorld();

@@ -71,9 +71,7 @@ it('the errors of a crashed process are ignored', async () => {
 
 it('a fault of the simulator in fetch does not pass for a network error', async () => {
   const world = openWorld();
-  const dispatcher = [2, 1]
-    .map((version) => Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`)))
-    .find(Boolean);
+  const dispatcher = Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.2'));
   const request = { origin: 'http://b', path: '/', method: 'GET' };
   void world
     .runIn('a', async () => dispatcher.dispatch(request, { onFuture: String }))

@@ -200,7 +200,7 @@ b\` };
     expect(output).toBe(`3 a\nb ${type === 'module' ? 'undefined' : 'string'}\nmain.ts:10\n`);
   });
 
-  it.runIf(process.features.require_module)('requires an ES module', async () => {
+  it('requires an ES module', async () => {
     const output = await outputOf({
       'main.cjs': `console.log(require('./a.js').default, require('./a.js').__esModule);
         try { require('./b.mjs') } catch (error) { console.log(error.code) }`,

@@ -121,14 +121,12 @@ export const fetchPrograms: Programs = {
     overHttp(mirror, (url) =>
       outcomeOf(() => fetch(new Request(url, { dispatcher: refusing } as never))),
     ),
-  'the global WebSocket, where Node has it': () =>
+  'the global WebSocket': () =>
     overHttp(String, (url, server) => {
-      const { WebSocket } = globalThis as never as Record<string, new (url: string) => EventTarget>;
       server.on('upgrade', acceptWebSocket);
       return new Promise((resolve) => {
-        if (WebSocket === undefined) return resolve('missing');
         const socket = new WebSocket(url.replace('http', 'ws'));
-        socket.addEventListener('message', (event) => resolve(Reflect.get(event, 'data')));
+        socket.addEventListener('message', (event) => resolve(event.data));
       });
     }),
 };
