@@ -33,7 +33,6 @@ export function packageTests(name: string, options: PackageTestsOptions = {}): V
   const setupFiles = [
     './property-seed.ts',
     './check-warnings.ts',
-    './end-async-contexts.ts',
     './ignore-memory-limit.ts',
     '../support/ignore-stalls.ts',
   ];
