@@ -29,7 +29,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { ref: "${{ matrix.ref }}", persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci --ignore-scripts
       # Naming the shell sets pipefail.
       - run: node tools/advisories/report.mjs | tee -a "$GITHUB_STEP_SUMMARY"

@@ -1,16 +1,41 @@
+# Runs the tests of test/suite/long/list.mjs.
 name: nightly
 on:
   schedule: [{ cron: "17 2 * * *" }]
   workflow_dispatch:
 permissions: { contents: read }
 jobs:
-  # A matrix has 256 jobs at most, so each version of Node gets its own matrix of tests.
-  long:
+  list:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    outputs:
+      tests: ${{ steps.list.outputs.tests }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
+      - id: list
+        run: |
+          tests=$(node test/suite/long/main.mjs --json)
+          echo "tests=$tests" >>"$GITHUB_OUTPUT"
+  # Each test is a job of its own, so that one failure hides no other.
+  test:
+    name: ${{ matrix.test.command }}
+    needs: list
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        # The oldest version that Konsul supports, and the two newest with long-term support.
-        node: [20, 24, 26]
-    uses: ./.github/workflows/long-tests.yml
-    with:
-      node: ${{ matrix.node }}
+        test: ${{ fromJSON(needs.list.outputs.tests) }}
+    steps:
+      - uses: actions/checkout@v7
+        with: { fetch-depth: 0 }
+      - uses: ./.github/actions/linux
+      - if: contains(matrix.test.command, 'resolver-outages')
+        run: sudo apt-get -qq -y install --no-install-recommends dnsmasq-base unbound
+      - if: contains(matrix.test.command, 'balancer-outages') || contains(matrix.test.command, 'agentless.mjs')
+        run: sudo apt-get -qq -y install --no-install-recommends haproxy
+      - run: node tools/prepare-tests.mjs
+      # sudo looks for a program in its own path, which lacks this Node. So `env` looks for it.
+      - run: .ci/without-skips ${{ matrix.test.needsRoot && 'sudo' || '' }} env "PATH=$PATH" ${{ matrix.test.command }}

@@ -7,7 +7,6 @@ concurrency: release
 jobs:
   check:
     uses: ./.github/workflows/ci.yml
-    with: { nodes: "[24]" }
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 30
@@ -15,7 +14,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - name: The tag names the version
         run: |
           version=$(node -p 'require("./package.json").version')
@@ -23,7 +22,7 @@ jobs:
       # The runner has helm.
       - run: |
           sudo apt-get -qq update
-          sudo apt-get -qq -y install --no-install-recommends buildah rpm qemu-user libstdc++6-arm64-cross binutils-aarch64-linux-gnu
+          sudo apt-get -qq -y install --no-install-recommends buildah rpm qemu-user libstdc++6-arm64-cross libatomic1-arm64-cross binutils-aarch64-linux-gnu
       - run: npm ci --ignore-scripts
       # Ubuntu refuses user namespaces to programs without an AppArmor profile, so buildah runs as root.
       # The sudo of Ubuntu 26.04 keeps only the variables that are named.
@@ -63,8 +62,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        # Trusted publishing needs npm 11.5.1, which the first releases of Node 24 lack.
-        with: { node-version: 24, check-latest: true }
+        with: { node-version: 26 }
       - run: npm ci --ignore-scripts
       - run: npm run build
       - run: node tools/release/publish.mjs --registry "$(npm config get registry)" --provenance
@@ -79,7 +77,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: actions/download-artifact@v8
         with: { name: downloads, path: dist/downloads }
       - run: |

@@ -50,7 +50,7 @@ test.each([
   ['check-coverage', 'coverage'],
   ['run-conda', 'networks'],
   ['production', 'networks'],
-  ['node-versions', 'nodes'],
+  ['slow.config', 'slow'],
   ['site/build', 'docs'],
   ['test/published', 'published'],
   ['run-debian', 'federations'],
@@ -58,7 +58,7 @@ test.each([
   ['simulations.config', 'simulations'],
 ])('a failure of %s fails the run, and all stages still run', (failing, stage) => {
   const { status, ran } = runCi([], failing);
-  expect(ran).toHaveLength(12);
+  expect(ran).toHaveLength(11);
   expect(ran.filter((line) => line.endsWith('FAILED'))).toEqual([`${stage} FAILED`]);
   expect(status).toBe(1);
 });

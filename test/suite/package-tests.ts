@@ -17,15 +17,13 @@ const WAITING_WORKERS = 4;
 
 /**
  * Tests make much garbage, and run much code for a short time. So a large young generation saves CPU
- * time, and so does an optimizing compiler that starts later and inlines less.
+ * time, and so does an optimizing compiler that inlines less.
  */
 const V8_FLAGS = [
   '--min-semi-space-size=64',
   '--max-semi-space-size=64',
   '--single-threaded-gc',
   '--max-inlined-bytecode-size-cumulative=200',
-  // Later versions of Node refuse this flag.
-  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=1000000'] : []),
 ];
 
 /** The test configuration of every package. */

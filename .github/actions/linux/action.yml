@@ -1,12 +1,10 @@
 name: Prepare a Linux runner
 description: Installs Node and Debian's network tools, and allows the namespaces that the tests make.
-inputs:
-  node: { description: The version of Node., required: true }
 runs:
   using: composite
   steps:
     - uses: actions/setup-node@v7
-      with: { node-version: "${{ inputs.node }}", cache: npm }
+      with: { node-version: 26, cache: npm }
     # Ubuntu refuses user namespaces to programs without an AppArmor profile.
     - run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       shell: bash

@@ -15,9 +15,6 @@ const PACKAGES = {
   consul: 'consul=1.7.3',
   vault: 'vault=2.0.1',
   nomad: 'nomad=1.11.3',
-  node20: 'nodejs=20.20.2',
-  node24: 'nodejs=24.16.0',
-  node26: 'nodejs=26.10.0',
   tofu: 'opentofu=1.11.5',
   etcd: 'etcd=3.4.16',
   helm: 'kubernetes-helm=4.2.0',
@@ -87,8 +84,7 @@ export function findPrograms(...names) {
     const wanted = PACKAGES[name];
     if (wanted === undefined) throw new Error(`${name} is none of ${Object.keys(PACKAGES)}`);
     const folder = join(cache, wanted.replace('=', '-'));
-    // `node24` is the program `node`.
-    paths[name] = join(folder, 'bin', name.replace(/\d+$/, ''));
+    paths[name] = join(folder, 'bin', name);
     const reason = existsSync(paths[name]) ? undefined : install(wanted, folder);
     if (reason === undefined) continue;
     console.log(`SKIPPED: ${wanted} cannot be had from conda-forge: ${reason}`);

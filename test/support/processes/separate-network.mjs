@@ -26,9 +26,7 @@ export function isInOwnNetwork() {
     return false;
   }
   const words = [...entry, process.execPath, ...process.argv.slice(1), MARK];
-  // Nothing can be downloaded there, and with extra certificates Node 20 parses all its own at each start.
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
-  process.exitCode = spawnSync('unshare', words, { env, stdio: 'inherit' }).status ?? 1;
+  process.exitCode = spawnSync('unshare', words, { stdio: 'inherit' }).status ?? 1;
   return false;
 }
 
