@@ -1,7 +1,14 @@
-// Import this file first, and then .ts files by `import()`.
-import module from 'node:module';
+// Import this file first, and then .ts files by `import()`. Node removes their types itself, but the
+// sources import each other by the names of their compiled files.
+import { existsSync } from 'node:fs';
+import { registerHooks } from 'node:module';
 
-// Node 26 warns of `register`, and Node 20 lacks `registerHooks`.
-if (Number.parseInt(process.versions.node, 10) >= 26)
-  module.registerHooks(await import('./typescript-loader.mjs'));
-else module.register('./typescript-loader.mjs', import.meta.url);
+registerHooks({
+  resolve(specifier, context, nextResolve) {
+    const isSource =
+      context.parentURL?.endsWith('.ts') &&
+      /^\..*\.js$/.test(specifier) &&
+      !existsSync(new URL(specifier, context.parentURL));
+    return nextResolve(isSource ? specifier.replace(/\.js$/, '.ts') : specifier, context);
+  },
+});

@@ -39,21 +39,19 @@ function prepare(version: string, binding: string) {
   return { status, stderr, hasInstalled: existsSync(join(cwd, 'installed')) };
 }
 
-test.each(['20.18.1', '22.11.0'])('Node %s is refused before it installs', (version) => {
-  const stderr = expect.stringContaining(`Node ${version} cannot build`);
+test.each(['20.20.2', '24.24.0', '25.9.0'])('Node %s is refused before it installs', (version) => {
+  const stderr = expect.stringContaining(`needs Node 26 or newer, but this is Node ${version}.`);
   expect(prepare(version, 'other')).toEqual({ status: 1, stderr, hasInstalled: false });
 });
 
-test('the bundlers still have the bounds that are checked', () => {
-  const { packages } = JSON.parse(readText('package-lock.json'));
-  for (const name of ['rolldown', 'vite'])
-    expect(packages[`node_modules/${name}`].engines.node).toBe('^20.19.0 || >=22.12.0');
+test('the checked version is the one that the package declares', () => {
+  expect(JSON.parse(readText('package.json')).engines.node).toBe('>=26');
 });
 
 test("an installation is repeated only if it lacks the bundler's native part", () => {
   const binding = `binding-${process.platform}-${process.arch}`;
-  expect(prepare('20.19.0', binding)).toMatchObject({ status: 0, hasInstalled: false });
-  expect(prepare('22.12.0', 'other')).toMatchObject({ status: 0, hasInstalled: true });
+  expect(prepare('26.0.0', binding)).toMatchObject({ status: 0, hasInstalled: false });
+  expect(prepare('27.0.0', 'other')).toMatchObject({ status: 0, hasInstalled: true });
 });
 
 test('install-into gives npm a path with blanks whole, also through the shell of Windows', () => {
