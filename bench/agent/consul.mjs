@@ -8,7 +8,6 @@ import { ownAgentCommand } from '../../test/support/load/agent-cluster.mjs';
 import { readOptions } from '../../test/support/load/options.mjs';
 import { findPrograms } from '../../test/support/processes/programs.mjs';
 import { ip, isInOwnNetwork } from '../../test/support/processes/separate-network.mjs';
-import { findNode } from '../../tools/executable/find-node.mjs';
 import { chartOf } from './consul/chart.mjs';
 import { ROWS } from './consul/rows.mjs';
 import { TOKEN_COUNT, TOKEN_REQUESTS } from './consul/tokens.mjs';
@@ -50,7 +49,7 @@ const options = readOptions(
     tokens: 'Row tokens: the number of tokens. Another number implies --dry.',
     instances: 'Row services: the size of the catalog.',
     pause: 'Row memory: the seconds from the load to the last reading. "Idle" is after a third.',
-    idle: 'Row memory: only the idle agents, on the Node that runs the bench. Implies --dry.',
+    idle: 'Row memory: only the idle agents. Implies --dry.',
     kills: 'Row failover: the leaders to kill.',
     executable: 'The single executable, which the rows command and memory measure too.',
     profile: [
@@ -63,10 +62,9 @@ const options = readOptions(
   },
 );
 
-// The variables of Consul would redirect commands. With extra certificates, Node 20 parses all of
-// its certificates at each start, which triples the time of an empty program.
+// The variables of Consul would redirect commands.
 for (const name of Object.keys(process.env)) {
-  if (name.startsWith('CONSUL_') || name === 'NODE_EXTRA_CA_CERTS') delete process.env[name];
+  if (name.startsWith('CONSUL_')) delete process.env[name];
 }
 process.env['CHECKPOINT_DISABLE'] = '1';
 
@@ -78,10 +76,6 @@ function versionOf(command) {
 
 const peer = options.peer ?? findPrograms('consul')?.['consul'];
 if (peer === undefined) process.exit(1);
-
-// This may download Node, so it comes before the bench leaves the network.
-const needsNode24 = options.rows.includes('memory') && !options.idle;
-const node24 = needsNode24 ? findNode(undefined) : process.execPath;
 
 // Consul runs only in a network without a route, so that it cannot call out.
 if (isInOwnNetwork()) {
@@ -95,7 +89,7 @@ if (isInOwnNetwork()) {
     Object.keys(TOKEN_REQUESTS).every((name) => options.requests.includes(name));
   // The page shows only whole rows beside Consul, and none that a profiler has slowed.
   const dry = options.dry || !isWhole || options.peer !== undefined || profile !== '';
-  const settings = { ...options, commands, peerName, profile, dry, node24 };
+  const settings = { ...options, commands, peerName, profile, dry };
   const results = await runRows('consul', ROWS, settings);
   if (results !== undefined) writeFileSync(CHART, chartOf(results, peerName));
 } else process.exitCode ??= 1;

@@ -206,10 +206,9 @@ async function measureSide(key, side) {
   return { name: side.name, rows };
 }
 
-// The variables of Consul would change its agents. With extra certificates, Node 20 parses all of
-// its certificates at each start.
+// The variables of Consul would change its agents.
 for (const name of Object.keys(process.env)) {
-  if (name.startsWith('CONSUL_') || name === 'NODE_EXTRA_CA_CERTS') delete process.env[name];
+  if (name.startsWith('CONSUL_')) delete process.env[name];
 }
 process.env['CHECKPOINT_DISABLE'] = '1';
 

@@ -1,4 +1,5 @@
 // Replicated states of one number, so that nearly all work is the package's own.
+import { DatabaseSync } from 'node:sqlite';
 import { sqliteMachine } from '@konsul/cluster';
 
 export function memoryCounter() {
@@ -16,16 +17,9 @@ export function memoryCounter() {
   return { name: 'memory', machine, read: () => count };
 }
 
-async function sqliteDriver() {
-  const builtIn = /** @type {any} */ (process.getBuiltinModule?.('node:sqlite'));
-  if (builtIn !== undefined) return { name: 'node:sqlite', Database: builtIn.DatabaseSync };
-  return { name: 'libsql', Database: (await import('libsql')).default };
-}
-
-export async function sqliteCounter() {
-  const { name, Database } = await sqliteDriver();
+export function sqliteCounter() {
   const machine = sqliteMachine({
-    open: (path) => new Database(path),
+    open: (path) => new DatabaseSync(path),
     schema: 'CREATE TABLE IF NOT EXISTS counter (id INTEGER PRIMARY KEY, count INTEGER NOT NULL)',
     apply(database) {
       database.exec(
@@ -34,5 +28,5 @@ export async function sqliteCounter() {
     },
   });
   const read = () => machine.database.prepare('SELECT count FROM counter').get()?.count ?? 0;
-  return { name, machine, read };
+  return { name: 'node:sqlite', machine, read };
 }

@@ -10,7 +10,7 @@ import { threadCpuMs } from './usage.mjs';
 /** Few enough that the callers' own share of a turn stays near a millisecond. */
 const CALLER_COUNT = 64;
 const { port, directory, store } = startArgument();
-const counter = store === 'sqlite' ? await sqliteCounter() : memoryCounter();
+const counter = store === 'sqlite' ? sqliteCounter() : memoryCounter();
 const machine = /** @type {any} */ (counter.machine);
 const cluster = await startCluster(clusterOptions(port));
 

@@ -10,7 +10,6 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { packPackages } from '../../tools/release/pack.mjs';
 import { useTemporaryFolder } from '../../tools/temporary-folder.mjs';
-import { findPrograms } from '../support/processes/programs.mjs';
 import { step } from './peers/peer-test.mjs';
 import { installPackages, run } from './publish/programs.mjs';
 import { followInstallGuide } from './runtimes/install-guide.mjs';
@@ -20,8 +19,8 @@ const RUNTIMES = ['bun@1.5.0', 'deno@2.9.6', 'jest@30.5.2'];
 const PARTS = {
   libraries: () => runApp('libraries'),
   'store-client': () => runApp('store-client'),
-  npm12: () => followInstallGuide('12.2.3', nodes.node24, folder),
-  npm11: () => followInstallGuide('11.19.1', nodes.node20, folder),
+  npm12: () => followInstallGuide('12.2.3', folder),
+  npm11: () => followInstallGuide('11.21.3', folder),
 };
 
 const { values } = parseArgs({ options: { only: { type: 'string' } } });
@@ -30,8 +29,7 @@ for (const name of parts) assert(name in PARTS, `${name} is none of ${Object.key
 
 useTemporaryFolder();
 const folder = mkdtempSync(join(tmpdir(), 'runtimes-'));
-const nodes = findPrograms('node20', 'node24', 'node26');
-if (nodes !== undefined) for (const name of parts) await PARTS[name]();
+for (const name of parts) await PARTS[name]();
 
 async function runApp(part) {
   const project = join(folder, 'app');
@@ -40,7 +38,7 @@ async function runApp(part) {
     await step('The packages are built', build);
     await step('A project installs their tarballs', () => install(project));
   }
-  const settings = JSON.stringify({ part, project, nodes, modules: installPackages(RUNTIMES) });
+  const settings = JSON.stringify({ part, project, modules: installPackages(RUNTIMES) });
   const program = `${root}test/interop/runtimes/run-app.mjs`;
   const { status } = spawnSync(process.execPath, [program, settings], { stdio: 'inherit' });
   if (status !== 0) process.exitCode = 1;

@@ -1,7 +1,6 @@
 // Runs large applications from npm, unchanged, in the simulator under generated faults.
 //   npm run e2e -- simulated-apps [--only node-red,nest,next,pglite,moleculer] [--seeds 5] [--heap 200]
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -9,7 +8,6 @@ import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { runWorld } from '@konsul/simulation';
-import { findNode, isOlder } from '../../tools/executable/find-node.mjs';
 import { step } from './peers/peer-test.mjs';
 import { installPackages } from './publish/programs.mjs';
 import { moleculer } from './simulated-apps/moleculer.mjs';
@@ -36,16 +34,7 @@ assert.ok(seedCount >= 1 && worldCount >= 0, '--seeds must be at least 1, and --
 
 for (const name of values.only.split(',')) {
   assert.ok(Object.hasOwn(APPS, name), `--only takes ${Object.keys(APPS).join(', ')}, not ${name}`);
-  const { oldestNode = '20.0.0' } = APPS[name];
-  if (isOlder(process.versions.node, oldestNode)) testOnNode24(name);
-  else await testApp(name, APPS[name]);
-}
-
-function testOnNode24(name) {
-  const options = ['--only', name, '--seeds', values.seeds, '--heap', values.heap];
-  execFileSync(findNode(undefined), [...process.execArgv, process.argv[1], ...options], {
-    stdio: 'inherit',
-  });
+  await testApp(name, APPS[name]);
 }
 
 async function testApp(name, app) {

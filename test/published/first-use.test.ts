@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { findNode } from '../../tools/executable/find-node.mjs';
 import {
   publishedPackageNames,
   readManifest,
@@ -53,27 +52,19 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const NODES = [
-  ['this Node', process.execPath],
-  ['Node 24', findNode(undefined)],
-] as const;
+test('from an empty folder, every package does what its example shows', () => {
+  for (const name of EXAMPLES) run(process.execPath, [`${name}.mjs`]);
+  const program = join(folder, 'node_modules', '@konsul', 'agent', 'bin', 'konsul.mjs');
+  expect(run(process.execPath, [program, 'version'])).toMatch(/^Konsul v\d/);
+});
 
-test.each(NODES)(
-  'from an empty folder, every package does what its example shows on %s',
-  (_, node) => {
-    for (const name of EXAMPLES) run(node, [`${name}.mjs`]);
-    const program = join(folder, 'node_modules', '@konsul', 'agent', 'bin', 'konsul.mjs');
-    expect(run(node, [program, 'version'])).toMatch(/^Konsul v\d/);
-  },
-);
-
-test.each(NODES)('three processes share the store and its adapters on %s', async (_, node) => {
+test('three processes share the store and its adapters', async () => {
   const ports = [await freePort(), await freePort(), await freePort()];
   const peers = ports.map((port) => `127.0.0.1:${port}`);
   const common = { name: randomUUID(), secret: randomUUID(), peers };
   const members = ['a', 'b', 'c'].map((own, at) => {
     const member = { own, port: ports[at], directory: join(folder, common.name, own), ...common };
-    const child = spawn(node, ['store-member.mjs'], {
+    const child = spawn(process.execPath, ['store-member.mjs'], {
       cwd: folder,
       env: { MEMBER: JSON.stringify(member) },
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -27,16 +27,8 @@ async function readAfterLoad(clusters, { secs, pause }) {
   return await bySide(readings, (reading) => reading);
 }
 
-/** The options with the agent on Node 24 as a further side, unless the bench itself runs on it. */
-function withNode24(options) {
-  const { commands, node24 } = options;
-  if (node24 === process.execPath) return options;
-  const command = commands.ours.replace(process.execPath, node24);
-  return { ...options, commands: { ...commands, node24: command } };
-}
-
 export function measureMemory(options) {
-  return withClusters(withNode24(withExecutable(options)), { clientCount: 1 }, async (clusters) => {
+  return withClusters(withExecutable(options), { clientCount: 1 }, async (clusters) => {
     await sleep(options.pause * IDLE_SHARE * 1000);
     const moments = {
       idle: await bySide(clusters, read),
@@ -54,8 +46,6 @@ export function measureMemory(options) {
     return [
       ...linesOf('client agent', 'ours', 'client'),
       ...linesOf('server', 'ours', 'server'),
-      ...(clusters.node24 ? linesOf('Node 24: client agent', 'node24', 'client') : []),
-      ...(clusters.node24 ? linesOf('Node 24: server', 'node24', 'server') : []),
       ...(options.executable ? linesOf('executable as client agent', 'executable', 'client') : []),
     ];
   });

@@ -8,11 +8,11 @@ import { EventEmitter, on, once } from 'node:events';
 import { mkdtempSync, openSync, readdirSync, rmSync, statSync, truncateSync, watch } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ip, isInOwnNetwork } from '../../support/processes/separate-network.mjs';
 import { step } from '../peers/peer-test.mjs';
 import { newSecret } from './deployment.mjs';
-import { openSqlite } from './open-sqlite.mjs';
 
 const ROW_COUNT = Number(process.env.ROWS || 100_000);
 const ROWS_PER_COMMAND = 200;
@@ -102,7 +102,7 @@ async function damageAndRepair(role, member) {
   const changes = on(watcher, 'change', inTime());
   await step(`the changed row of the ${role} is found`, async () => {
     const file = readdirSync(directory).find((name) => /^state-\d+\.sqlite$/.test(name));
-    const database = openSqlite(join(directory, file));
+    const database = new DatabaseSync(join(directory, file));
     database.exec(`PRAGMA busy_timeout = 30000;
       UPDATE documents SET body = substr(body, 1, 9999) || '!' WHERE id = ${id}`);
     database.close();

@@ -1,13 +1,13 @@
 // A member with rows of 10 KB in SQLite. It answers its parent's requests, and reports audits and repairs.
 import { createHash } from 'node:crypto';
+import { DatabaseSync } from 'node:sqlite';
 import { sqliteMachine, startCluster } from '@konsul/cluster';
-import { openSqlite } from './open-sqlite.mjs';
 
 const { DATA, PORT, PEERS, SECRET, RESTORE_FROM } = process.env;
 const ROWS_PER_READ = 200;
 
 const machine = sqliteMachine({
-  open: openSqlite,
+  open: (path) => new DatabaseSync(path),
   schema: `CREATE TABLE IF NOT EXISTS documents (id INTEGER PRIMARY KEY, body TEXT);
     CREATE TABLE IF NOT EXISTS visits (number INTEGER)`,
   apply(database, { visit, first, last }) {
@@ -64,7 +64,7 @@ const methods = {
   rows,
   async checksum() {
     const hash = createHash('sha256');
-    for (let after = 0; after !== undefined; ) {
+    for (let after = 0; after !== undefined;) {
       const page = await rows(
         `SELECT * FROM documents WHERE id > ${after} ORDER BY id LIMIT ${ROWS_PER_READ}`,
       );

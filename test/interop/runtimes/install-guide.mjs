@@ -17,13 +17,12 @@ function blockWith(text) {
   return block.replace(/^(pnpm|yarn) .*\n|^.* agent -dev\n/gm, '');
 }
 
-/** @param node the path of the Node that runs npm. */
-export async function followInstallGuide(npmVersion, node, folder) {
+export async function followInstallGuide(npmVersion, folder) {
   const own = join(folder, `npm-${npmVersion}`);
   const checkout = join(own, 'konsul');
   const bin = join(installPackages([`npm@${npmVersion}`]), '.bin');
   const env = {
-    PATH: [bin, dirname(node), process.env.PATH].join(delimiter),
+    PATH: [bin, dirname(process.execPath), process.env.PATH].join(delimiter),
     // Only the first build of a run takes time.
     TURBO_CACHE_DIR: join(folder, 'turbo'),
     npm_config_prefer_offline: 'true',

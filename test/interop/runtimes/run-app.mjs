@@ -14,10 +14,11 @@ import { run } from '../publish/programs.mjs';
 import { runMixedCluster } from './mixed-cluster.mjs';
 import { runStoreClients } from './store-clients.mjs';
 
-const { part, project, nodes, modules } = JSON.parse(process.argv[2]);
+const { part, project, modules } = JSON.parse(process.argv[2]);
 /** axios and grpc-js contain CommonJS, which needs this line in a bundle in ESM format. */
 const REQUIRE =
   "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
+const node = process.execPath;
 const bun = [programOf('@oven', 'bin/bun'), '--no-install'];
 const deno = [programOf('@deno', 'deno'), 'run', '-A', '--cached-only'];
 
@@ -35,22 +36,18 @@ async function bundle(entry, outfile, options) {
 }
 
 async function commands() {
-  const jest = [nodes.node24, join(modules, 'jest/bin/jest.js')];
+  const jest = [node, join(modules, 'jest/bin/jest.js')];
   const versionOf = async (...command) =>
     /\d+\.\d+\.\d+/.exec(await run([...command, '--version'], project))[0];
   const esbuild = `esbuild ${createRequire(import.meta.url)('esbuild').version}`;
   // Jest loads the CommonJS files of the packages.
   await bundle('jest.mjs', '../app/app.test.js', { format: 'cjs', packages: 'external' });
-  const onNode = Object.values(nodes).map(async (node) => [
-    `Node ${await versionOf(node)}`,
-    [node, 'all.mjs'],
-  ]);
   const bundled = async (title, ...given) => [
     `${esbuild}, ${title}`,
-    [nodes.node24, await bundle(...given)],
+    [node, await bundle(...given)],
   ];
   return await Promise.all([
-    ...onNode,
+    [`Node ${process.versions.node}`, [node, 'all.mjs']],
     [`Bun ${await versionOf(bun[0])}`, [...bun, 'all.mjs']],
     [`Deno ${await versionOf(deno[0])}`, [...deno, 'all.mjs']],
     [`Jest ${await versionOf(...jest)}`, [...jest, '--runInBand', '--no-watchman']],
@@ -117,8 +114,8 @@ async function runLibraries() {
   const guide = readFileSync(new URL('../../../docs/guides/install.md', import.meta.url), 'utf8');
   const permissions = /^deno run (.*) app\.js$/m.exec(guide)[1].split(' ');
   const limitedDeno = deno.flatMap((word) => (word === '-A' ? permissions : word));
-  const mixed = [[nodes.node20], [nodes.node24], bun, limitedDeno];
-  await report('A cluster of Node 20 and 24, Bun and Deno', runMixedCluster(mixed, project, env));
+  const mixed = [[node], [node], bun, limitedDeno];
+  await report('A cluster of Node, Bun and Deno', runMixedCluster(mixed, project, env));
   for (const [title, command] of await commands()) {
     // `timeout` fails an application that does not end by itself.
     await report(title, run(['timeout', '120', ...command], project, env));
@@ -128,13 +125,7 @@ async function runLibraries() {
 
 if (isInOwnNetwork()) {
   ip('link set lo up');
-  const runtimes = {
-    'Node 20': [nodes.node20],
-    'Node 24': [nodes.node24],
-    'Node 26': [nodes.node26],
-    Bun: bun,
-    Deno: deno,
-  };
+  const runtimes = { Node: [node], Bun: bun, Deno: deno };
   if (part === 'libraries') await runLibraries();
   else await report("The store's client", runStoreClients(runtimes, project, QUIET));
   process.exit(hasFailed ? 1 : 0);

@@ -27,7 +27,6 @@ async function deploy(world, text) {
 /** Node-RED's own command. A flow is deployed over its API, and must still answer after a restart. */
 export const nodeRed = {
   packages: ['node-red@5.0.7'],
-  oldestNode: '22.9.0',
   files: { 'client.mjs': poller('http://server:1880/hello') },
 
   async run(world, { project, modules, data }) {
