@@ -15,7 +15,7 @@ Release: 1
 Summary: Consul-compatible service discovery, key-value store and federation
 License: Apache-2.0
 %{?konsul_url:URL: %{konsul_url}}
-# rpmbuild reads the needed versions of glibc and libstdc++ from the executable.
+# rpmbuild reads the needed versions of glibc, libstdc++ and libatomic from the executable.
 AutoProv: no
 # From version 4.19 on, rpmbuild makes a package require the owners of its files.
 Provides: user(konsul) group(konsul)

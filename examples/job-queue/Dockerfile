@@ -1,5 +1,5 @@
 # Build it in a project of its own, as README.md shows.
-FROM node:24-slim
+FROM node:26-slim
 WORKDIR /app
 COPY package.json package-lock.json ./
 COPY konsul-packages konsul-packages

@@ -12,7 +12,7 @@ import { checkAdvisories } from './downloads/advisories.mjs';
 import { checkArm } from './downloads/arm.mjs';
 import { checkChart, checkComponents, checkSums, IMAGE, WORKFLOW } from './downloads/files.mjs';
 import { checkDeb, checkRpm } from './downloads/packages.mjs';
-import { installPrograms, writeBaseImage, writeDebianRoot } from './downloads/preparation.mjs';
+import { installPrograms, writeBaseImages, writeDebianRoot } from './downloads/preparation.mjs';
 import { checkPublishing } from './downloads/publishing.mjs';
 import { step } from './peers/peer-test.mjs';
 import { run } from './publish/programs.mjs';
@@ -49,7 +49,7 @@ async function prepareAndCheck() {
 
 async function build(work) {
   const choice = values.full
-    ? [`--base=${await writeBaseImage(work)}`]
+    ? await writeBaseImages(work)
     : ['--arch=x64', '--only=deb,rpm,sbom,chart'];
   const flags = [...choice, `--image=${IMAGE}`, `--out=${work}/downloads`];
   const env = { ...WORKFLOW, PATH: process.env.PATH };

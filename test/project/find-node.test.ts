@@ -4,15 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { findNode } from '../../tools/executable/find-node.mjs';
+import { findNode, PINNED_NODE as pinned } from '../../tools/executable/find-node.mjs';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'konsul-find-node-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const [, pinned = '', minor = ''] =
-  /'(24\.(\d+)\.\d+)'/.exec(read('tools/executable/find-node.mjs')) ?? [];
+const minor = Number(pinned.split('.')[1]);
 const STRICT = { refusesOlder: true };
 
 function nodeOf(version: string): string {
@@ -21,12 +20,12 @@ function nodeOf(version: string): string {
   return path;
 }
 
-test.each([pinned, `24.${minor}.100`, '24.100.0'])('Node %s may be embedded', (version) => {
+test.each([pinned, `26.${minor}.100`, '26.100.0'])('Node %s may be embedded', (version) => {
   const node = nodeOf(version);
   expect(findNode(node, STRICT)).toBe(node);
 });
 
-test.each(['24.9.0', '24.21.0', `24.${Number(minor) - 1}.99`, `${pinned}-rc.1`])(
+test.each(['26.9.0', '26.12.0', `26.${minor - 1}.99`, `${pinned}-rc.1`])(
   'Node %s is embedded only on request',
   (version) => {
     const node = nodeOf(version);
@@ -36,34 +35,32 @@ test.each(['24.9.0', '24.21.0', `24.${Number(minor) - 1}.99`, `${pinned}-rc.1`])
 );
 
 test('another major version is never embedded', () => {
-  expect(() => findNode(nodeOf('26.0.0'))).toThrow('must name Node 24');
+  expect(() => findNode(nodeOf('27.0.0'))).toThrow('must name Node 26');
 });
 
 test('the Node that runs the build is judged, too', () => {
   const { version, arch } = Object.getOwnPropertyDescriptors(process);
   onTestFinished(() => void Object.defineProperties(process, { version, arch }));
-  Object.defineProperties(process, { version: { value: 'v24.9.0' }, arch: { value: 'arm64' } });
+  Object.defineProperties(process, { version: { value: 'v26.9.0' }, arch: { value: 'arm64' } });
   expect(() => findNode(undefined, STRICT)).toThrow('--allow-older-node');
   expect(findNode(undefined)).toBe(process.execPath);
 });
 
 test('the build refuses an older Node by default', () => {
-  const words = ['tools/executable/build.mjs', '--node', nodeOf('24.21.0'), '--out', folder];
+  const words = ['tools/executable/build.mjs', '--node', nodeOf('26.12.0'), '--out', folder];
   expect(spawnSync(process.execPath, words, { cwd: root, encoding: 'utf8' })).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/not built.*v24\.21\.0.*--allow-older-node/),
+    stderr: expect.stringMatching(/not built.*v26\.12\.0.*--allow-older-node/),
   });
 });
 
-test.each([
-  ['tools/executable/find-node.mjs', /(?<=')\d+\.\d+\.\d+(?=')/g],
-  ['test/support/processes/programs.mjs', /(?<=nodejs=)[\d.]+/g],
-])('Renovate finds each pin of Node in %s', (path, pin) => {
+test('Renovate finds the pin', () => {
+  const path = 'tools/executable/find-node.mjs';
   const { customManagers } = JSON.parse(read('.github/renovate.json'));
   const watched = (customManagers as { managerFilePatterns: string[]; matchStrings: string[] }[])
     .filter(({ managerFilePatterns }) => managerFilePatterns.includes(path))
     .flatMap(({ matchStrings }) => matchStrings)
     .flatMap((pattern) => [...read(path).matchAll(new RegExp(pattern, 'g'))])
     .map(({ groups }) => groups?.['currentValue']);
-  expect(watched).toEqual(expect.arrayContaining(read(path).match(pin) ?? ['no pin']));
+  expect(watched).toEqual([pinned]);
 });

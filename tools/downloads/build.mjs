@@ -1,5 +1,6 @@
 // Builds the downloads of a release. docs/releasing.md describes them.
-//   npm run downloads -- [--only KIND,...] [--arch ARCH,...] [--image NAME] [--base IMAGE] [--out FOLDER]
+//   npm run downloads -- [--only KIND,...] [--arch ARCH,...] [--image NAME] [--base IMAGE]
+//     [--libatomic-from IMAGE] [--out FOLDER]
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -50,7 +51,7 @@ try {
 }
 
 function readOptions() {
-  const names = ['only', 'arch', 'image', 'base', 'out'];
+  const names = ['only', 'arch', 'image', 'base', 'libatomic-from', 'out'];
   const options = Object.fromEntries(names.map((name) => [name, { type: 'string' }]));
   const { values } = parseArgs({ options });
   const choose = (name, known) => {
@@ -59,14 +60,21 @@ function readOptions() {
     if (unknown === undefined) return known.filter((one) => chosen.includes(one));
     throw new Error(`--${name} takes ${known.join(', ')}, not "${unknown}"`);
   };
-  const { image, base, out = `${root}dist/downloads` } = values;
+  const { image, base, 'libatomic-from': libatomicFrom, out = `${root}dist/downloads` } = values;
   if (image !== undefined && !IMAGE_NAME.test(image)) {
     throw new Error(`--image must be a name in lower case and without a tag, not "${image}"`);
   }
   const kinds = choose('only', Object.keys(KINDS));
   const targets = choose('arch', ARCHITECTURES).map(targetOf);
   const needsExecutables = kinds.some((kind) => kind !== 'chart');
-  return { kinds, targets: needsExecutables ? targets : [], image, base, out: resolve(out) };
+  return {
+    kinds,
+    targets: needsExecutables ? targets : [],
+    image,
+    base,
+    libatomicFrom,
+    out: resolve(out),
+  };
 }
 
 function refuseMissingPrograms({ kinds, targets }) {
@@ -80,9 +88,9 @@ function refuseMissingPrograms({ kinds, targets }) {
   throw new Error(`programs are missing.\n  ${missing.join('\n  ')}\n${advice}`);
 }
 
-async function writeDownloads({ kinds, targets, image, base }, folder) {
+async function writeDownloads({ kinds, targets, image, base, libatomicFrom }, folder) {
   const repository = process.env.GITHUB_REPOSITORY ? repositoryOf(process.env) : {};
-  const release = { version, work, image, base, ...repository };
+  const release = { version, work, image, base, libatomicFrom, ...repository };
   const write = (kind, ending, writeFile) => {
     if (!kinds.includes(kind)) return;
     const name = `konsul_${version}_${ending}`;
@@ -94,7 +102,7 @@ async function writeDownloads({ kinds, targets, image, base }, folder) {
   const program = await bundleProgram(join(work, 'program'));
   const executables = targets.map((target) => ({
     ...release,
-    target: { ...target, node: fetchNode(undefined, target.arch) },
+    target: { ...target, node: fetchNode(target.arch) },
     folder: join(work, target.arch),
   }));
   for (const executable of executables) {

@@ -9,10 +9,10 @@ const LIST = 'localhost/konsul';
 
 /**
  * @param {{ folder: string, target: { debian: string } }[]} executables
- * @param {{ version: string, work: string, base?: string, url?: string, commit?: string }} release
+ * @param {{ version: string, work: string, base?: string, libatomicFrom?: string, url?: string, commit?: string }} release
  * @param {string} file
  */
-export function writeImage(executables, { version, work, base, url, commit }, file) {
+export function writeImage(executables, { version, work, base, libatomicFrom, url, commit }, file) {
   // A storage of its own keeps the user's images out of the build, and the build out of them.
   const storage = [`--root=${join(work, 'images')}`, `--runroot=${join(work, 'run')}`];
   const buildah = (...words) => run(['buildah', '--storage-driver=vfs', ...storage, ...words]);
@@ -24,6 +24,7 @@ export function writeImage(executables, { version, work, base, url, commit }, fi
       buildah(
         ...['build', '--isolation=chroot', `--file=${CONTAINERFILE}`, `--manifest=${LIST}`],
         ...(base === undefined ? [] : [`--build-arg=BASE=${base}`]),
+        ...(libatomicFrom === undefined ? [] : [`--build-arg=LIBATOMIC_FROM=${libatomicFrom}`]),
         ...[`--platform=linux/${target.debian}`, ...labels, folder],
       );
     }

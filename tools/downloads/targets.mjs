@@ -26,10 +26,14 @@ export function targetOf(arch) {
 /** @returns {string[]} a line for each program or library that a build for the target lacks. */
 export function missingFor({ arch, debian, gnu, emulator, strip, libraries }) {
   if (emulator === undefined) return [];
-  const library = `${libraries}/lib/libstdc++.so.6`;
+  const needOf = (file, name) => {
+    const path = `${libraries}/lib/${file}`;
+    return [existsSync(path), path, `${name}-${debian}-cross`];
+  };
   return [
     [isInstalled(emulator[0]), emulator[0], 'qemu-user'],
-    [existsSync(library), library, `libstdc++6-${debian}-cross`],
+    needOf('libstdc++.so.6', 'libstdc++6'),
+    needOf('libatomic.so.1', 'libatomic1'),
     [isInstalled(strip), strip, `binutils-${gnu.replace('_', '-')}-linux-gnu`],
   ].flatMap(([isThere, name, from]) => (isThere ? [] : `${arch} needs ${name} (Debian: ${from})`));
 }

@@ -39,7 +39,7 @@ async function chunksOfPages() {
 }
 
 /**
- * Writes the script that loads the chunks. Node's single executables run one CommonJS file.
+ * Writes the script that loads the chunks. Node's single executables run one file.
  *
  * @param {string} file
  */

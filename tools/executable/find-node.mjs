@@ -4,38 +4,19 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const MAJOR = 24;
-/**
- * By major version: the release of Node's npm packages for Linux, and the SHA-256 of each binary.
- * Renovate proposes new releases, but cannot compute their checksums.
- */
-const RELEASES = {
-  20: {
-    version: '20.20.2',
-    x64: '6295488653f0d93b0a157841746fef7e72cc4328cfb60c4bbe0ca2668a836ffd',
-  },
-  22: {
-    version: '22.24.0',
-    x64: '72e21d4997cdf1d1b4046a02d2d8556a5efae6d1d734d077674bc6b1e83a117e',
-  },
-  24: {
-    version: '24.24.0',
-    x64: '33a44002e9325102d5c6b62ded489d780fa5de598991538bc3c83187718ce48f',
-    arm64: 'b8f5804352b9aa4f85b08680b5f0f9d98b3fa1f8962ba6666b81bc9d4e1bc04d',
-  },
-  26: {
-    version: '26.15.1',
-    x64: '6ed25b3b5f44fc7cc4802bd4e71535b0a55a0b693f4d60c7f134b0ee06042a33',
-  },
+/** The release of Node in the downloads. Renovate proposes new ones, but cannot compute their checksums. */
+export const PINNED_NODE = '26.15.1';
+/** The SHA-256 of the binary in each of Node's npm packages for Linux. */
+const CHECKSUMS = {
+  x64: '6ed25b3b5f44fc7cc4802bd4e71535b0a55a0b693f4d60c7f134b0ee06042a33',
+  arm64: '62ef2e996f2243b00e542354359321a1fad6325906847ae49f6df1db3c2b5f5b',
 };
-
-/** The release of Node in the downloads. */
-export const PINNED_NODE = RELEASES[MAJOR].version;
+const MAJOR = Number.parseInt(PINNED_NODE, 10);
 
 /**
  * @param {string | undefined} given - the path that the user has named.
  * @param {{ refusesOlder?: boolean }} options - whether it must be the pinned release or a later one.
- * @returns {string} the path of a Node 24: the given one, the running one, or one from npm.
+ * @returns {string} the path of a Node 26: the given one, the running one, or one from npm.
  */
 export function findNode(given, { refusesOlder = false } = {}) {
   const path = given ?? process.execPath;
@@ -58,7 +39,7 @@ export function findNode(given, { refusesOlder = false } = {}) {
   throw new Error(`run this command with Node ${MAJOR}, or name one: --node PATH`);
 }
 
-/** A prerelease, such as `24.1.0-rc.1`, is older than its release. */
+/** A prerelease, such as `26.1.0-rc.1`, is older than its release. */
 export function isOlder(version, release) {
   const [numbers, prerelease] = version.split('-');
   const order = numbers.localeCompare(release, 'en', { numeric: true });
@@ -66,13 +47,12 @@ export function isOlder(version, release) {
 }
 
 /**
- * @param {keyof typeof RELEASES} major
  * @param {'x64' | 'arm64'} arch
- * @returns {string} the path of that Node for Linux.
+ * @returns {string} the path of the pinned Node for Linux.
  */
-export function fetchNode(major = MAJOR, arch = 'x64') {
-  const { version, [arch]: checksum } = RELEASES[major];
-  const name = `node-linux-${arch}@${version}`;
+export function fetchNode(arch = 'x64') {
+  const checksum = CHECKSUMS[arch];
+  const name = `node-linux-${arch}@${PINNED_NODE}`;
   const folder = fileURLToPath(new URL(`../../node_modules/.cache/${name}`, import.meta.url));
   const path = `${folder}/node_modules/node-linux-${arch}/bin/node`;
   if (!existsSync(path)) {

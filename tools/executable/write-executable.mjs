@@ -6,8 +6,6 @@ import { fileURLToPath } from 'node:url';
 import { licencesOf } from '../bundle-licences.mjs';
 import { writeChunks, writeLoader } from './bundle.mjs';
 
-/** The mark in Node's binary that says whether a program is embedded. Source: Node's manual. */
-const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 const NAME = process.platform === 'win32' ? 'konsul.exe' : 'konsul';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const isMac = process.platform === 'darwin';
@@ -78,30 +76,27 @@ function embed(target, work) {
   // Compiled code is specific to the processor, so the embedded Node makes it, if need be emulated.
   runOn(target, [node, `${root}tools/executable/compile-chunks.cjs`, 'chunks'], work);
   const assets = fs.readdirSync(join(work, 'chunks')).map((file) => [file, join('chunks', file)]);
+  const bare = join(work, 'node');
+  fs.copyFileSync(node, bare);
+  fs.chmodSync(bare, 0o755);
+  if (isMac) execFileSync('codesign', ['--remove-signature', bare]);
+  // Without `strip` the file only stays larger, so ignore its failure.
+  else spawnSync(strip, ['--strip-unneeded', bare]);
   const settings = {
     main: 'konsul.cjs',
-    output: 'blob',
+    executable: bare,
+    output: executable,
     assets: Object.fromEntries(assets),
     useCodeCache: true,
     disableExperimentalSEAWarning: true,
   };
   fs.writeFileSync(join(work, 'sea.json'), JSON.stringify(settings));
-  runOn(target, [node, '--experimental-sea-config', 'sea.json'], work);
-  fs.copyFileSync(node, executable);
-  fs.chmodSync(executable, 0o755);
-  if (isMac) execFileSync('codesign', ['--remove-signature', executable]);
-  // Without `strip` the file only stays larger, so ignore its failure.
-  else spawnSync(strip, ['--strip-unneeded', executable]);
-  // Show the output of postject only if it fails: it always warns about names of sections.
-  const postject = fileURLToPath(import.meta.resolve('postject/dist/cli.js'));
-  const place = ['--sentinel-fuse', FUSE, '--macho-segment-name', 'NODE_SEA'];
-  const words = [postject, executable, 'NODE_SEA_BLOB', 'blob', ...place];
-  execFileSync(process.execPath, words, { cwd: work, stdio: 'pipe' });
+  runOn(target, [node, '--build-sea', 'sea.json'], work);
   if (isMac) execFileSync('codesign', ['--sign', '-', executable]);
 }
 
 function licenceOfNode(node) {
   const path = join(dirname(fs.realpathSync(node)), '..', 'LICENSE');
-  const elsewhere = 'https://github.com/nodejs/node/blob/v24.x/LICENSE\n';
+  const elsewhere = 'https://github.com/nodejs/node/blob/v26.x/LICENSE\n';
   return `== Node.js\n\n${fs.existsSync(path) ? fs.readFileSync(path, 'utf8') : elsewhere}`;
 }

@@ -1,22 +1,34 @@
 // Builds the image with buildah, on a base that has only the executable's shared libraries.
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { machine } from 'node:os';
+import { basename, dirname } from 'node:path';
 import { until } from '../serf-processes.mjs';
 import { api, Container, createNetwork, EXECUTABLE, ROOT, run } from './containers.mjs';
+
+const SYSTEM = `${machine()}-linux-gnu`;
 
 export async function buildImage(work) {
   const storage = ['--storage-driver=vfs', `--root=${work}/images`, `--runroot=${work}/run`];
   const buildah = async (...words) => (await run(['buildah', ...storage, ...words])).stdout.trim();
   const base = await buildah('from', 'scratch');
-  const baseRoot = await buildah('mount', base);
+  const libatomic = await buildah('from', 'scratch');
+  const [baseRoot, libatomicRoot] = [
+    await buildah('mount', base),
+    await buildah('mount', libatomic),
+  ];
   for (const path of (await run(['ldd', EXECUTABLE])).stdout.match(/\/\S+(?= \()/g)) {
-    mkdirSync(dirname(baseRoot + path), { recursive: true });
-    copyFileSync(path, baseRoot + path);
+    // Debian's base lacks libatomic. The loader would not search a folder such as /opt/gcc/lib.
+    const folder = `${path.includes('/libatomic.') ? libatomicRoot : baseRoot}/usr/lib/${SYSTEM}`;
+    const copy = path.includes('/ld-linux') ? baseRoot + path : `${folder}/${basename(path)}`;
+    mkdirSync(dirname(copy), { recursive: true });
+    copyFileSync(path, copy);
   }
   await buildah('commit', base, 'localhost/base');
+  await buildah('commit', libatomic, 'localhost/libatomic');
   await buildah(
     ...['build', '--isolation=chroot', '--pull-never', '--build-arg=BASE=localhost/base'],
+    '--build-arg=LIBATOMIC_FROM=localhost/libatomic',
     ...['-f', `${ROOT}deploy/image/Containerfile`, '-t', 'localhost/konsul', dirname(EXECUTABLE)],
   );
   const { config } = JSON.parse(await buildah('inspect', '--type=image', 'localhost/konsul')).OCIv1;

@@ -30,12 +30,12 @@ export async function checkAdvisories(work) {
   const report = () => run([...program, `--node-releases=${url}/index.json`], ROOT, env);
 
   assert.match(await report(), /No advisory/);
-  answers['/index.json'].unshift({ version: 'v24.999.0', security: true });
+  answers['/index.json'].unshift({ version: 'v26.999.0', security: true });
   // The second is a development dependency that the executable contains. No user gets the third.
   const names = ['zod', '@opentelemetry/api', 'publint'];
   answers[bulk] = Object.fromEntries(names.map((name, at) => [name, [advisoryOf(name, at + 1)]]));
   await assert.rejects(report(), ({ message }) => {
-    assert.match(message, /24\.999\.0/);
+    assert.match(message, /26\.999\.0/);
     assert.deepEqual(message.match(/(?<=A fault of )[^\s,]+/g), ['@opentelemetry/api', 'zod']);
     return true;
   });

@@ -135,7 +135,9 @@ export async function checkNeeds(rpm, deb) {
   // GCC 7 is the first that has both. Source: the manual of libstdc++, "ABI Policy and Guidelines".
   assert.deepEqual([highest('CXXABI'), highest('GLIBCXX')], ['1.3.11', '3.4.21']);
   assert(depends.includes('libstdc++6 (>= 7)'), depends);
-  const others = /^(ld-linux.*|lib(c|dl|m|pthread|gcc_s|stdc\+\+))$/;
+  assert.match(needs, /^libatomic\.so\.1/m);
+  assert(depends.includes('libatomic1'), depends);
+  const others = /^(ld-linux.*|lib(c|dl|m|pthread|gcc_s|atomic|stdc\+\+))$/;
   const libraries = needs.match(/^[^.\n]+(?=\.so)/gm);
   assert.deepEqual(
     libraries.filter((name) => !others.test(name)),

@@ -13,11 +13,13 @@ const QUICK = {
 };
 const FULL = {
   buildah: 'buildah',
+  '/usr/lib/x86_64-linux-gnu/libatomic.so.1': 'libatomic1',
   skopeo: 'skopeo',
   openssl: 'openssl',
   'qemu-aarch64': 'qemu-user',
   'aarch64-linux-gnu-strip': 'binutils-aarch64-linux-gnu',
   '/usr/aarch64-linux-gnu/lib/libstdc++.so.6': 'libstdc++6-arm64-cross',
+  '/usr/aarch64-linux-gnu/lib/libatomic.so.1': 'libatomic1-arm64-cross',
 };
 const UNPACKED = `${ROOT}node_modules/.cache/docker-registry`;
 
@@ -65,23 +67,38 @@ export async function writeDebianRoot(folder) {
   await run(['unshare', '--mount', 'mmdebstrap', ...words, 'http://deb.debian.org/debian']);
 }
 
-/** @returns the name of an image for both processors that has only the shared libraries of each. */
-export async function writeBaseImage(work) {
+/**
+ * Writes two images for both processors: a base that has only the shared libraries of Debian's, and
+ * one that has only libatomic.
+ *
+ * @returns the options that make the build of the downloads use them.
+ */
+export async function writeBaseImages(work) {
   const script = `
-    buildah() { command buildah --storage-driver=vfs --root="$1/storage" --runroot="$1/run" "\${@:2}"; }
-    add() {
-      local name root
-      name=$(buildah "$1" from --arch="$2" scratch)
-      root=$(buildah "$1" mount "$name")
-      mkdir "$root/lib"
-      ln -s lib "$root/lib64"
-      cp -L "$3"/{ld-linux*,lib{c.so.6,dl.so.2,m.so.6,pthread.so.0,gcc_s.so.1,stdc++.so.6}} "$root/lib"
-      buildah "$1" config --arch="$2" "$name"
-      buildah "$1" commit --manifest=localhost/base "$name"
+    work=$1
+    buildah() { command buildah --storage-driver=vfs --root="$work/storage" --runroot="$work/run" "$@"; }
+    base() {
+      mkdir "$1/lib"
+      ln -s lib "$1/lib64"
+      cp -L "$2"/{ld-linux*,lib{c.so.6,dl.so.2,m.so.6,pthread.so.0,gcc_s.so.1,stdc++.so.6}} "$1/lib"
     }
-    add "$1" amd64 /usr/lib/x86_64-linux-gnu
-    add "$1" arm64 /usr/aarch64-linux-gnu/lib
-    buildah "$1" manifest push --all localhost/base "oci-archive:$1/base.tar:localhost/base:latest"`;
+    libatomic() {
+      mkdir -p "$1/usr/lib/$3"
+      cp -P "$2"/libatomic.so.1* "$1/usr/lib/$3"
+    }
+    add() {
+      local name
+      name=$(buildah from --arch="$2" scratch)
+      "$1" "$(buildah mount "$name")" "$3" "$4"
+      buildah config --arch="$2" "$name"
+      buildah commit --manifest="localhost/$1" "$name"
+    }
+    for image in base libatomic; do
+      add "$image" amd64 /usr/lib/x86_64-linux-gnu x86_64-linux-gnu
+      add "$image" arm64 /usr/aarch64-linux-gnu/lib aarch64-linux-gnu
+      buildah manifest push --all "localhost/$image" "oci-archive:$work/$image.tar:localhost/$image:latest"
+    done`;
   await run(['unshare', '--mount', 'bash', '-ec', script, 'bash', `${work}/base`]);
-  return `oci-archive:${work}/base/base.tar`;
+  const archiveOf = (image) => `oci-archive:${work}/base/${image}.tar`;
+  return [`--base=${archiveOf('base')}`, `--libatomic-from=${archiveOf('libatomic')}`];
 }
