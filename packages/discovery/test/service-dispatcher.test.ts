@@ -1,4 +1,10 @@
-import { getGlobalDispatcher, MockAgent, request, setGlobalDispatcher } from 'undici';
+import {
+  type Dispatcher,
+  getGlobalDispatcher,
+  MockAgent,
+  request,
+  setGlobalDispatcher,
+} from 'undici';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../../../test/support/free-port.js';
 import { createServiceDispatcher, useServiceNames } from '../src/fetch/index.js';
@@ -146,6 +152,22 @@ test('several Set-Cookie headers stay apart, from a service and from another hos
   onTestFinished(useServiceNames({ agent: address }));
   for (const url of ['http://web.service.consul/', `http://127.0.0.1:${web.port}/`]) {
     expect((await fetch(url)).headers.getSetCookie()).toEqual(cookies);
+  }
+});
+
+test('a library with undici 7 reaches a service and another host', async () => {
+  const web = await startInstance('web');
+  agent.setInstances({ datacenter: 'dc1', port: web.port });
+  onTestFinished(useServiceNames({ agent: address }));
+  const global: Dispatcher = Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.1'));
+  for (const through of [global, dispatcher]) {
+    for (const origin of ['http://web.service.consul', `http://127.0.0.1:${web.port}`]) {
+      const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
+      const ignore = () => true;
+      const handler = { onConnect: ignore, onHeaders: ignore, onData: resolve, onError: reject };
+      through.dispatch({ origin, path: '/', method: 'GET' }, handler as Dispatcher.DispatchHandler);
+      expect(String(await promise)).toBe('web');
+    }
   }
 });
 

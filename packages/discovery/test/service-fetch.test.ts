@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { Agent, getGlobalDispatcher, setGlobalDispatcher } from 'undici';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import {
@@ -26,6 +26,8 @@ web.server.on('request', async (request, response) => {
   const body = (await text(request)).replace(/-+formdata-undici-\d+/g, '');
   if (pathname === '/gzip')
     response.setHeader('Content-Encoding', 'gzip').end(gzipSync('unpacked'));
+  else if (pathname === '/zstd')
+    response.setHeader('Content-Encoding', 'zstd').end(zstdCompressSync('unpacked'));
   else if (pathname === '/endless') response.write('part');
   else if (pathname === '/loop') response.writeHead(302, { location: '/loop' }).end();
   else {
@@ -52,6 +54,7 @@ test.each<[string, () => RequestInit]>([
   ['/', () => ({ method: 'DELETE', body: new URLSearchParams({ a: '1' }) })],
   ['/', stream],
   ['/gzip', () => ({})],
+  ['/zstd', () => ({})],
   ['/loop', () => ({})],
   ['/?status=204', () => ({})],
   ['/?status=404', () => ({})],

@@ -1,7 +1,13 @@
 import { type Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { PassThrough, pipeline, Readable, type Transform } from 'node:stream';
-import { constants, createBrotliDecompress, createGunzip, createInflate } from 'node:zlib';
+import {
+  constants,
+  createBrotliDecompress,
+  createGunzip,
+  createInflate,
+  createZstdDecompress,
+} from 'node:zlib';
 import { CALL } from '../http/service-agents.js';
 import { isRepeatable, type ServiceCall } from '../node/service-call.js';
 
@@ -21,6 +27,7 @@ const DECODERS = new Map<string, () => Transform>([
   ['x-gzip', () => createGunzip({ finishFlush: constants.Z_SYNC_FLUSH })],
   ['deflate', () => createInflate({ finishFlush: constants.Z_SYNC_FLUSH })],
   ['br', () => createBrotliDecompress({ finishFlush: constants.BROTLI_OPERATION_FLUSH })],
+  ['zstd', () => createZstdDecompress({ finishFlush: constants.ZSTD_e_flush })],
 ]);
 const ENCODING_COUNT_MAX = 5;
 
@@ -95,7 +102,7 @@ function responseOf(
     return new Response(null, { status, statusText, headers });
   }
   pipeline([message, ...decodersOf(headers), content], () => undefined);
-  return new Response(webStreamOf(content), { status, statusText, headers });
+  return new Response(Readable.toWeb(content), { status, statusText, headers });
 }
 
 /** A body with an unknown encoding is passed on as it is. */
@@ -104,17 +111,4 @@ function decodersOf(headers: Headers): Transform[] {
   const makers = names.flatMap((name) => DECODERS.get(name.trim()) ?? []);
   if (makers.length > ENCODING_COUNT_MAX) throw new Error('the answer has too many encodings');
   return makers.length === names.length ? makers.map((make) => make()) : [];
-}
-
-/** `Readable.toWeb` of Node 20 can throw outside of any call when its reader cancels. */
-function webStreamOf(content: Readable): ReadableStream<Uint8Array> {
-  const chunks: AsyncIterator<Buffer> = content[Symbol.asyncIterator]();
-  return new ReadableStream({
-    async pull(controller) {
-      const { done, value } = await chunks.next();
-      if (done) controller.close();
-      else controller.enqueue(new Uint8Array(value));
-    },
-    cancel: () => void content.destroy(),
-  });
 }

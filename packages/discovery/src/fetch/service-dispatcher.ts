@@ -7,10 +7,7 @@ import { CalledServices, type ServiceCallOptions } from '../node/called-services
 import { loadUndici } from './load-undici.cjs';
 import { ServiceRequest } from './service-request.js';
 
-type Undici = Pick<
-  typeof import('undici'),
-  'Agent' | 'getGlobalDispatcher' | 'setGlobalDispatcher'
->;
+type Undici = Pick<typeof import('undici'), 'Agent' | 'Dispatcher1Wrapper' | 'getGlobalDispatcher'>;
 
 /** The options of {@link createServiceDispatcher} and {@link useServiceNames}. */
 export interface ServiceDispatcherOptions extends ServiceCallOptions {}
@@ -23,7 +20,7 @@ export type ServiceDispatcher = Dispatcher &
   AsyncDisposable &
   (RequestInit extends { dispatcher?: infer OfNode } ? NonNullable<OfNode> : unknown);
 
-/** Where undici keeps the global dispatcher: for its releases up to 7, and from 8 on (Node 26). */
+/** Where undici keeps the global dispatcher: for its releases up to 7, which libraries bring, and from 8 on. */
 const GLOBAL_KEYS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
 
 const REQUEST_CHANNEL = 'undici:request:create';
@@ -56,7 +53,7 @@ export function createServiceDispatcher(options: ServiceDispatcherOptions = {}):
   const [older, newer] = globalDispatchers(undici);
   const toOthers: Dispatcher.Dispatch = (request, handler) =>
     (handler.onRequestStart ? newer : older).dispatch(request, handler);
-  return routing(services, services, toOthers) as ServiceDispatcher;
+  return routing(services, toServices(undici, services), toOthers) as ServiceDispatcher;
 }
 
 /**
@@ -71,11 +68,9 @@ export function hookDispatcher(
   const services = serviceAgent(undici, options);
   const formers = globalDispatchers(undici);
   const globals = globalThis as Record<symbol, unknown>;
-  // Let undici define the global properties, which may not both exist yet.
-  undici.setGlobalDispatcher(formers[0]);
   const restorers = GLOBAL_KEYS.map((key, at) => {
     const former = formers[at] ?? formers[0];
-    const own = routing(former, services, former.dispatch.bind(former));
+    const own = routing(former, toServices(undici, services), former.dispatch.bind(former));
     globals[key] = own;
     return (): void => {
       if (globals[key] === own) globals[key] = former;
@@ -118,16 +113,21 @@ function globalDispatchers(undici: Undici): readonly [Dispatcher, Dispatcher] {
   return [older, newer];
 }
 
+/** Also takes the handlers of undici up to 7, which undici 8 would never call. */
+function toServices({ Dispatcher1Wrapper }: Undici, services: Dispatcher): Dispatcher.Dispatch {
+  const older = new Dispatcher1Wrapper(services);
+  return (request, handler) =>
+    (handler.onRequestStart ? services : older).dispatch(request, handler);
+}
+
 /** A dispatcher that is `base` in all respects, except for where it sends requests. */
 function routing(
   base: Dispatcher,
-  services: Dispatcher,
+  toService: Dispatcher.Dispatch,
   toOthers: Dispatcher.Dispatch,
 ): Dispatcher {
   const dispatch: Dispatcher.Dispatch = (request, handler) =>
-    hostOf(request) === undefined
-      ? toOthers(request, handler)
-      : services.dispatch(request, withSeparateLines(handler));
+    hostOf(request) === undefined ? toOthers(request, handler) : toService(request, handler);
   return new Proxy(base, {
     get: (target, key) => (key === 'dispatch' ? dispatch : Reflect.get(target, key)),
   });
@@ -158,30 +158,4 @@ function serviceAgent({ Agent }: Undici, options: ServiceDispatcherOptions): Dis
     );
     return true;
   });
-}
-
-type RawHeaders = readonly (Buffer | readonly Buffer[])[];
-
-/**
- * Gives a handler of undici's older interface one entry for each line of a repeated header. Behind an
- * interceptor undici gives it a list instead, which `fetch` of Node 20 and 22 joins with commas. That
- * breaks `Set-Cookie`.
- */
-function withSeparateLines(handler: Dispatcher.DispatchHandler): Dispatcher.DispatchHandler {
-  if (handler.onRequestStart !== undefined) return handler;
-  return new Proxy(handler, {
-    get(target, key) {
-      const member: unknown = Reflect.get(target, key);
-      if (typeof member !== 'function') return member;
-      if (key !== 'onHeaders') return member.bind(target);
-      return (status: number, raw: RawHeaders, ...rest: readonly unknown[]) =>
-        member.call(target, status, separate(raw), ...rest);
-    },
-  });
-}
-
-function separate(raw: RawHeaders): RawHeaders {
-  return raw.flatMap((values, at) =>
-    at % 2 === 0 ? [] : [values].flat().flatMap((value) => [raw[at - 1] ?? [], value]),
-  );
 }
