@@ -2,7 +2,7 @@ import type { Buffer } from 'node:buffer';
 import { createPrivateKey, createPublicKey, randomBytes, X509Certificate } from 'node:crypto';
 import { signingKeyOf } from './keys.js';
 import { constraintProblem, permitDomains } from './name-constraints.js';
-import { x509 } from './x509.js';
+import { decodeCertificate, x509 } from './x509.js';
 
 const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
 
@@ -69,7 +69,7 @@ export async function crossSign(
   signer: Required<Signer>,
   life: Pick<CertificateForm, 'notBeforeMs' | 'notAfterMs'>,
 ): Promise<string> {
-  const root = new x509.X509Certificate(rootPem);
+  const root = decodeCertificate(rootPem);
   const form: CertificateForm = { ...life, commonName: '', use: 'authority' };
   const publicKeyPem = root.publicKey.toString('pem');
   // Keep the root's key identifier: certificates that the root has signed refer to it.
@@ -97,9 +97,7 @@ async function sign({
   refuseForbiddenNames(signer, form.names);
   const publicKey = new x509.PublicKey(publicKeyPem);
   const issuer =
-    signer.certificatePem === undefined
-      ? undefined
-      : new x509.X509Certificate(signer.certificatePem);
+    signer.certificatePem === undefined ? undefined : decodeCertificate(signer.certificatePem);
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: form.serial ?? randomSerial(),
     subject,
@@ -190,7 +188,7 @@ export function isSameKey(one: string, other: string): boolean {
  * certificate; Infinity if the authority's certificate sets no limit.
  */
 export function pathLengthOf(authorityPem: string): number {
-  const authority = new x509.X509Certificate(authorityPem);
+  const authority = decodeCertificate(authorityPem);
   const constraints = authority.getExtension(x509.BasicConstraintsExtension);
   return constraints?.pathLength ?? Number.POSITIVE_INFINITY;
 }

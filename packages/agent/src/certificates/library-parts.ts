@@ -2,9 +2,11 @@ import { createRequire } from 'node:module';
 
 const LIBRARY = '@peculiar/x509';
 
-/** The modules of the X.509 library. Each comes after the modules that it needs. */
+/**
+ * The dependencies of the X.509 library, each after those that it needs. Only direct ones may be
+ * listed, since a strict package manager resolves no others.
+ */
 const PARTS = [
-  'asn1js',
   'tsyringe',
   '@peculiar/asn1-schema',
   '@peculiar/asn1-x509',
@@ -28,6 +30,7 @@ export function unloadedParts(): readonly (() => unknown)[] {
   const path = own.resolve(LIBRARY);
   if (own.cache[path] !== undefined) return [];
   const library = createRequire(path);
-  // @peculiar/x509 needs the reflect-metadata polyfill when it is imported.
-  return [() => own('reflect-metadata'), ...PARTS.map((part) => () => library(part))];
+  const parts = PARTS.map((part) => () => library(part));
+  // tsyringe needs the polyfill. The library is an ES module, which only `require` puts into `cache`.
+  return [() => own('reflect-metadata'), ...parts, () => own(LIBRARY)];
 }

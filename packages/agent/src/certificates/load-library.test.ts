@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { afterAll, expect, test } from 'vitest';
+import { unloadedParts } from './library-parts.js';
 import { withLibrary } from './load-library.js';
 
 const { cache } = createRequire(import.meta.url);
@@ -32,4 +33,5 @@ test('the library for certificates is loaded over several turns of the event loo
   // several.
   const between = [...counts].filter((count) => count > before && count < loaded());
   expect(between.length).toBeGreaterThan(4);
+  expect(unloadedParts()).toEqual([]);
 });

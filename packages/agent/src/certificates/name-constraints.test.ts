@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { AsnConvert } from '@peculiar/asn1-schema';
 import { GeneralName, GeneralSubtree, GeneralSubtrees, NameConstraints } from '@peculiar/asn1-x509';
 import { beforeAll, expect, test } from 'vitest';
@@ -42,4 +43,17 @@ test.each<[WantedNames, boolean]>([
   [{}, true],
 ])('a certificate for %j may be signed: %s', (names, isAllowed) => {
   expect(constraintProblem(authorityPem, names) === undefined).toBe(isAllowed);
+});
+
+test('a CA is read with trust settings, after a key, and with the line ends of Windows', async () => {
+  // `openssl x509 -addtrust serverAuth` appends this.
+  const trust = Buffer.from('300c300a06082b06010505070301', 'hex');
+  const bytes = Buffer.concat([new X509Certificate(authorityPem).raw, trust]);
+  for (const pem of [
+    x509.PemConverter.encode(bytes, 'TRUSTED CERTIFICATE'),
+    `${await createKey()}${authorityPem}`,
+    `Bag Attributes\n${authorityPem}\n`.replaceAll('\n', '\r\n'),
+  ]) {
+    expect(constraintProblem(pem, { dns: ['example.com'] })).toContain('not for example.com');
+  }
 });

@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net';
 import { AsnConvert } from '@peculiar/asn1-schema';
 import { GeneralName, GeneralSubtree, GeneralSubtrees, NameConstraints } from '@peculiar/asn1-x509';
-import { x509 } from './x509.js';
+import { decodeCertificate, x509 } from './x509.js';
 
 const NAME_CONSTRAINTS = '2.5.29.30';
 
@@ -29,7 +29,7 @@ export function constraintProblem(
   authorityPem: string,
   { dns = [], ips = [] }: WantedNames,
 ): string | undefined {
-  const extension = new x509.X509Certificate(authorityPem).getExtension(NAME_CONSTRAINTS);
+  const extension = decodeCertificate(authorityPem).getExtension(NAME_CONSTRAINTS);
   if (extension === null) return undefined;
   const constraints = AsnConvert.parse(extension.value, NameConstraints);
   const [permitted, excluded] = [constraints.permittedSubtrees, constraints.excludedSubtrees].map(
