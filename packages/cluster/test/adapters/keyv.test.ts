@@ -49,7 +49,8 @@ describe.each([
     const [cache, map] = [open(name), store.map(name)];
     await cache.set('hour', 1, HOUR_MS);
     await cache.setMany([{ key: 'many', value: 1, ttl: 2 * HOUR_MS }]);
-    await cache.set('never', 1, 0);
+    // For Keyv 6, 0 is a time that has passed.
+    await cache.set('never', 1, Keyv === Keyv5 ? 0 : Infinity);
     await cache.set('short', 1, 20.5);
     const hoursOf = async ([key]: [string, unknown]) =>
       Math.round(Number(await map.ttl(key)) / HOUR_MS);
