@@ -8,8 +8,6 @@ import {
   hasSignals,
 } from '../test/support/cluster-programs.js';
 
-const STAND_IN = new URL('../test/support/better-sqlite3-stand-in.mjs', import.meta.url);
-
 const add = async ({ url }: ClusterProgram, name: string) =>
   (await fetch(`${url}/users/${name}`, { method: 'PUT' })).status;
 const list = async ({ url }: ClusterProgram) => (await fetch(`${url}/users`)).json();
@@ -18,11 +16,7 @@ test.runIf(hasSignals)('a name is given once, and a killed process catches up', 
   const folder = mkdtempSync(join(tmpdir(), 'sqlite-users-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const startProgram = await clusterPrograms(new URL('sqlite/users.js', import.meta.url));
-  const start = (at: number) =>
-    startProgram(at, {
-      DATA: join(folder, `${at}`),
-      NODE_OPTIONS: process.getBuiltinModule?.('node:sqlite') ? '' : `--import=${STAND_IN}`,
-    });
+  const start = (at: number) => startProgram(at, { DATA: join(folder, `${at}`) });
   const [a, b, c] = await Promise.all([start(0), start(1), start(2)]);
   for (const member of [a, b, c]) await expect.poll(() => list(member)).toEqual([]);
   const statuses = await Promise.all([a, b, c].map((member) => add(member, 'ann')));

@@ -1,10 +1,6 @@
+import { DatabaseSync } from 'node:sqlite';
 import { sqliteMachine, startCluster } from '@konsul/cluster'; // cluster
 import Fastify from 'fastify';
-
-// Node 20 has no node:sqlite.
-const Database =
-  process.getBuiltinModule?.('node:sqlite')?.DatabaseSync ??
-  (await import('better-sqlite3')).default;
 
 const { CLUSTER_NAME: name = 'users', CLUSTER_PORT: port, CLUSTER_SECRET, PEERS } = process.env; // cluster
 const { DATA, HOST = '127.0.0.1', PORT } = process.env;
@@ -16,7 +12,7 @@ const LIST = 'SELECT name, since FROM users ORDER BY name';
 const apply = (database, user, { nowMs }) => database.prepare(ADD).run(user, nowMs).changes === 1;
 
 const cluster = await startCluster({ name, port, peers: PEERS, secret: CLUSTER_SECRET }); // cluster
-const machine = sqliteMachine({ open: (path) => new Database(path), schema, apply }); // cluster
+const machine = sqliteMachine({ open: (path) => new DatabaseSync(path), schema, apply }); // cluster
 const group = await cluster.replicate({ directory: DATA, expect: 3, machine }); // cluster
 
 const app = Fastify();

@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 // This file is CommonJS, so that a command does not wait for Node's loader of ES modules.
 
-// On Node 22 and later, cache the compiled code, so that later starts are faster. Do not use Node's
-// default folder below /tmp: another user could put code there.
+// Cache the compiled code, so that later starts are faster. Do not use Node's default folder below
+// /tmp: another user could put code there.
 const { XDG_CACHE_HOME, HOME } = process.env;
 const cache = XDG_CACHE_HOME || (HOME && `${HOME}/.cache`);
-if (cache) require('node:module').enableCompileCache?.(`${cache}/konsul`);
+if (cache) require('node:module').enableCompileCache(`${cache}/konsul`);
 
 require('../dist/cli.cjs').runProcess(process.argv.slice(2));

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import type { Rng } from '@konsul/runtime/core';
 import {
   type Clock,
@@ -24,12 +23,7 @@ import { KeyValue } from './recipes/key-value.js';
 import { type LeaderWork, lead } from './recipes/lead.js';
 import { acquireLock, type Lock, type LockOptions } from './recipes/lock.js';
 import { type RegisterOptions, type Registration, register } from './recipes/registration.js';
-import {
-  disposable,
-  type WatchableRouteName,
-  type WatchOptions,
-  watchRoute,
-} from './recipes/watch.js';
+import { type WatchableRouteName, type WatchOptions, watchRoute } from './recipes/watch.js';
 
 export interface ClientOptions extends ConnectionOptions {
   /** Gets the failures that the client overcomes by itself; `console` fits. Default: none. */
@@ -101,8 +95,6 @@ export class Client extends ApiClient implements AsyncDisposable {
     });
     this.connection = connection;
     this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
-    // Each watch and each call in flight listens.
-    setMaxListeners(0, this.#closing.signal, this.#closed.signal);
     this.#context = {
       api: this,
       clock,
@@ -132,7 +124,7 @@ export class Client extends ApiClient implements AsyncDisposable {
     name: Name,
     ...[options]: OptionsArgument<CallOptions<Name> & WatchOptions>
   ): AsyncGenerator<ResponseOf<Name> | undefined, void> {
-    return disposable(watchRoute(this.#context, name, options ?? {}));
+    return watchRoute(this.#context, name, options ?? {});
   }
 
   /**

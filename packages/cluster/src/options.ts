@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { isIP } from 'node:net';
 import {
   checkOptions,
@@ -140,19 +139,7 @@ export function checked<Options extends object>(
   given: Options | undefined,
   rules: OptionRules<Options>,
 ): Partial<Options> {
-  if (given === undefined) return {};
-  const options = checkedOptions(given, rules);
-  if ('signal' in options && options.signal !== undefined) allowListeners(options.signal);
-  return options;
-}
-
-/** Each open call listens to its signal, and Node 20 takes more than ten listeners for a leak. */
-function allowListeners(signal: unknown): void {
-  try {
-    if (signal instanceof AbortSignal) setMaxListeners(0, signal);
-  } catch {
-    // The signal of a simulated browser has no such limit.
-  }
+  return given === undefined ? {} : checkedOptions(given, rules);
 }
 
 export function checkArgument(name: string, value: unknown, rule: OptionRule): void {

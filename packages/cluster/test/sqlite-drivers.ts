@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { DatabaseSync } from 'node:sqlite';
 import Libsql from 'libsql';
 import type { SqliteDatabase } from '../src/sqlite/driver.js';
 
@@ -6,10 +7,9 @@ type Driver = new (path: string) => SqliteDatabase;
 
 /** better-sqlite3 compiles or downloads native code, so it is no dependency. This names its folder. */
 const { BETTER_SQLITE3 } = process.env;
-const builtIn = process.getBuiltinModule?.('node:sqlite') as { DatabaseSync: Driver } | undefined;
 const classes: Record<string, Driver | undefined> = {
   libsql: Libsql,
-  'node:sqlite': builtIn?.DatabaseSync,
+  'node:sqlite': DatabaseSync,
   'better-sqlite3': BETTER_SQLITE3 ? createRequire(import.meta.url)(BETTER_SQLITE3) : undefined,
 };
 

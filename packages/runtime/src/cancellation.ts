@@ -8,7 +8,7 @@ export interface CancelSignal {
 
 /**
  * Cancels one piece of work, and is its own signal. It stands in for `AbortController` where one is
- * made for each request, because that costs 10 to 25 µs on Node 20.
+ * made for each request, because that costs several microseconds.
  */
 export class Cancellation implements CancelSignal {
   #isAborted = false;

@@ -24,7 +24,7 @@ export type { TurnLimits } from './core/turn-budget.js';
 export { TurnBudget } from './core/turn-budget.js';
 export { decodeText } from './decode-text.js';
 export { dialReason, systemReason } from './dial-reason.js';
-export { ASYNC_DISPOSE, disposable } from './disposable.js';
+export { disposable } from './disposable.js';
 export { errorCodesOf } from './error-codes.js';
 export { escapeControls } from './escape-controls.js';
 export type { EventHub, EventNames } from './events.js';

@@ -1,8 +1,4 @@
-import {
-  ASYNC_DISPOSE,
-  type DatagramTransport,
-  type StreamTransport,
-} from '@konsul/runtime/internal';
+import type { DatagramTransport, StreamTransport } from '@konsul/runtime/internal';
 
 /**
  * The network of a member: datagrams for probes and gossip, streams for full state. Both must have
@@ -25,7 +21,7 @@ export interface SwimTransport {
 export function disposableTransport(transport: SwimTransport): SwimTransport & AsyncDisposable {
   return {
     ...transport,
-    async [ASYNC_DISPOSE](): Promise<void> {
+    async [Symbol.asyncDispose](): Promise<void> {
       await Promise.all([transport.datagrams.close(), transport.streams.close()]);
     },
   };

@@ -46,10 +46,7 @@ export interface LastGuard {
  */
 export function guardProcess({ source, logger, clock }: LastGuardOptions): LastGuard {
   const log = createOccasionalLog({ logger, clock });
-  let reportBroken: () => void = () => undefined;
-  const broken = new Promise<void>((resolve) => {
-    reportBroken = resolve;
-  });
+  const { promise: broken, resolve: reportBroken } = Promise.withResolvers<void>();
   const onError = (error: unknown): void => {
     const fields = fieldsOf(error);
     if (isInvariantError(error)) {
@@ -80,7 +77,7 @@ function isInvariantError(error: unknown): boolean {
 function fieldsOf(error: unknown): LogFields {
   if (!(error instanceof Error)) return { error, stack: typeof error };
   const causes: string[] = [];
-  for (let { cause } = error; cause instanceof Error && causes.length < CAUSE_COUNT_MAX; ) {
+  for (let { cause } = error; cause instanceof Error && causes.length < CAUSE_COUNT_MAX;) {
     causes.push(cause.message);
     cause = cause.cause;
   }

@@ -3,7 +3,7 @@ import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 
 /**
  * The TLS options that demand a name in the server's certificate, whichever host is dialled. An IP
- * address is only verified, not sent: RFC 6066 section 3 forbids that, and Node 26 throws.
+ * address is only verified, not sent: RFC 6066 section 3 forbids that, and Node throws.
  */
 export function serverNameOptions(
   name: string,

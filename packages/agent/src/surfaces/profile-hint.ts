@@ -1,7 +1,4 @@
-/**
- * The command that records a CPU profile of Konsul. It passes `--cpu-prof` on the command line,
- * since Node 20 refuses that flag in NODE_OPTIONS.
- */
+/** The command that records a CPU profile of Konsul. */
 const COMMAND = 'node --cpu-prof "$(command -v konsul)" agent ...';
 
 /** The answer to requests for Go's pprof profiles, which Konsul does not have. */

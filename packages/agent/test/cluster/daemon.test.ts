@@ -72,7 +72,6 @@ test('a server catches SIGHUP and replaces its process before it loads the agent
     const v8 = require('node:v8');
     const { getHeapStatistics } = v8;
     v8.getHeapStatistics = () => ({ ...getHeapStatistics(), heap_size_limit: 2e8 });
-    process.getBuiltinModule ??= require;
     let length = 0;
     const compile = Module.prototype._compile;
     Module.prototype._compile = function (...call) {

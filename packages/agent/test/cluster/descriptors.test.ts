@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
 import { expect, test } from 'vitest';
@@ -41,7 +40,6 @@ test.runIf(process.platform === 'linux')(
     await eventually(async () => expect(await write('first', '')).toBe(200));
 
     const waiting = new AbortController();
-    setMaxListeners(0, waiting.signal);
     const refusals: string[] = [];
     for (let at = 0; at < DESCRIPTOR_COUNT; at += 1) {
       server.http(`/v1/kv/never/${at}?index=999999`, { signal: waiting.signal }).then(

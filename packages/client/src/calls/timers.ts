@@ -22,8 +22,8 @@ export function sleepUntil(clock: Timers, atMs: number, signal: AbortSignal): Pr
 
 /**
  * A controller that is also aborted with any of the given signals. Abort it when its work has
- * ended: that removes its listeners from them. `AbortSignal.any` cannot serve, because in Node 20 it
- * leaks on signals that live long.
+ * ended: that removes its listeners from them at once. With `AbortSignal.any`, a signal that lives
+ * long would keep an entry for each call until a garbage collection.
  */
 export function linkedController(
   ...signals: readonly (AbortSignal | undefined)[]

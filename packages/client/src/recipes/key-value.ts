@@ -6,7 +6,7 @@ import { type Context, checkArgument, refuse } from './context.js';
 import { type KvCall, kvCall } from './kv-options.js';
 import { LiveValue } from './live-value.js';
 import type { StandardSchema } from './standard-schema.js';
-import { disposable, type WatchOptions, watchRoute } from './watch.js';
+import { type WatchOptions, watchRoute } from './watch.js';
 
 /** A key with its decoded value. */
 export interface KvEntry {
@@ -102,13 +102,13 @@ export class KeyValue {
   /** Yields a key, and again whenever it has changed; undefined while it does not exist. */
   watch(key: string, options: KvWatchOptions = {}): AsyncGenerator<KvEntry | undefined, void> {
     const call = (): KvCall => kvCall('watch', keyOf(key), options);
-    return disposable(this.#watch(call, (entries) => entries[0]));
+    return this.#watch(call, (entries) => entries[0]);
   }
 
   /** Yields all keys that begin with a prefix, and again whenever one has changed. */
   watchTree(prefix: string, options: KvWatchOptions = {}): AsyncGenerator<KvEntry[], void> {
     const call = (): KvCall => kvCall('watchTree', prefixOf(prefix), options);
-    return disposable(this.#watch(call, (entries) => entries));
+    return this.#watch(call, (entries) => entries);
   }
 
   /** `call` is a function, so that a wrong argument rejects the first step like any other error. */

@@ -54,11 +54,6 @@ export function readAttempts<Name extends RouteName>(
   );
 }
 
-/** Lets `await using` end a watch. Generators of Node 20 and 22 lack the method. */
-export function disposable<Value>(watch: AsyncGenerator<Value, void>): AsyncGenerator<Value, void> {
-  return Object.assign(watch, { [Symbol.asyncDispose]: async () => void (await watch.return()) });
-}
-
 /** Yields the body of a route, and again whenever it has changed; undefined while the agent answers 404. */
 export async function* watchRoute<Name extends WatchableRouteName>(
   context: Context,

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { type ConnectionPool, createConnectionPool, isRpcError, type Peer } from '@konsul/rpc';
 import { type Endpoint, formatEndpoint, silentLogger } from '@konsul/runtime/internal';
 import { reasonOf } from '../errors.js';
@@ -23,8 +22,6 @@ export class Client {
     this.context = context;
     this.settings = settings;
     this.signal = this.#closing.signal;
-    // Each open dial listens to it, and Node would warn from the eleventh on.
-    setMaxListeners(0, this.signal);
     this.pool = createConnectionPool({
       identity: { datacenter: settings.clusterName, nodeName: 'konsul-cluster' },
       tls: settings.tls,

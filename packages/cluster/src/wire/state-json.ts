@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import { describeKind, hasToJson, kindOf, Marker, revive } from './typed-json.js';
 
-/** `JSON.stringify` of Node 20 ends near here. A cycle usually overflows the stack before. */
+/** The deepest nesting of a state. A cycle usually overflows the stack before. */
 const DEPTH_MAX = 4_500;
 
 /** A state as typed JSON. */

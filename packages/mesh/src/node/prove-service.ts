@@ -33,8 +33,7 @@ export function proveService(
     socket.getPeerCertificate = () => ({}) as DetailedPeerCertificate;
     const fail = (error: Error): void => {
       cancelLate();
-      // Destroy only the TLS socket, which also closes the raw socket. Node 20 crashes if both are
-      // destroyed during `secureConnect`.
+      // This also closes the raw socket.
       socket.destroy();
       reject(explained(error, target));
     };

@@ -38,7 +38,7 @@ export function readReusing(socket: Socket, onRead: ReadListener): void {
     socket.on('data', (bytes: Buffer) => onRead(bytes) || socket.pause());
     return;
   }
-  // First deliver the bytes that Node has already buffered. Without a size, Node 26 gives only the
+  // First deliver the bytes that Node has already buffered. Without a size, Node gives only the
   // first chunk.
   if (socket.readableLength > 0) onRead(socket.read(socket.readableLength));
   let buffer = take(SMALL_BYTES);

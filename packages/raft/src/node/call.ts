@@ -14,12 +14,7 @@ export function aborted(): RaftError {
 
 /** Opens a call that ends early when the signal fires. */
 export function openCall<T>(signal: AbortSignal | undefined): Call<T> {
-  let resolve: (value: T) => void = () => undefined;
-  let reject: (error: RaftError) => void = () => undefined;
-  const promise = new Promise<T>((onResolve, onReject) => {
-    resolve = onResolve;
-    reject = onReject;
-  });
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
   if (signal === undefined) return { promise, resolve, reject };
   const abort = (): void => reject(aborted());
   signal.addEventListener('abort', abort, { once: true });

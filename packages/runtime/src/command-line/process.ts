@@ -1,6 +1,3 @@
-import { closeSync } from 'node:fs';
-import { isatty } from 'node:tty';
-
 /** The signals that a command can listen to. */
 export type ProcessSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
@@ -99,11 +96,6 @@ export function commandProcess(node: NodeProcess = process): CommandProcess {
   node.stdout.on('error', endWithReader);
   node.stderr.on('error', endWithReader);
   for (const signal of IGNORED) node.on(signal, () => undefined);
-  // When it exits, Node 20 restores the settings of its terminal, and aborts if that has been closed.
-  const terminals = [0, 1, 2].filter(isatty);
-  node.on('exit', () => {
-    for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
-  });
   const writerTo = (stream: OutputStream): ((text: string | Uint8Array) => void) => {
     let droppedCount = 0;
     return (text) => {

@@ -15,8 +15,8 @@ const V2 = { root: '/sys/fs/cgroup', files: ['memory.max', 'memory.high'] };
  * Each call reads a few small files.
  */
 export function containerLimitBytes(): number {
-  const bytes = cgroupLimitBytes(textOf) ?? process.constrainedMemory?.();
-  // Without a limit, the kernel and the versions of Node give undefined, 0 or a huge number.
+  const bytes = cgroupLimitBytes(textOf) ?? process.constrainedMemory();
+  // Without a limit, the kernel and Node give 0 or a huge number.
   return bytes && Number.isSafeInteger(bytes) ? bytes : Number.POSITIVE_INFINITY;
 }
 

@@ -75,10 +75,7 @@ export class HostLookups {
 
   #begin(key: string, name: string, query: LookupQuery): Lookup {
     const { clock } = this.#sources;
-    let settle: Lookup['settle'] = () => undefined;
-    const result = new Promise<LookupAddress[]>((resolve) => {
-      settle = resolve;
-    });
+    const { promise: result, resolve: settle } = Promise.withResolvers<LookupAddress[]>();
     const isBehindSlow = !this.#hasThread(false) && [...this.#running].some(({ isSlow }) => isSlow);
     const atMs = clock.nowMs() + (isBehindSlow ? 0 : SLOW_MS);
     const cancel = clock.schedule(atMs, () => void this.#askDirectly(lookup));

@@ -3,7 +3,7 @@ import { isError } from '../core/is-error.js';
 
 /**
  * Whether an error or one of its causes says that a disk has no blocks or inodes left, or that the
- * user's quota is used up. Node 20 has no name for the last.
+ * user's quota is used up. Node has no name for the last.
  */
 export function isNoSpace(error: unknown): boolean {
   const chain = new Set<Error>();

@@ -56,8 +56,8 @@ const fileSystem: Omit<Disk, 'open'> = {
 };
 
 /**
- * The free bytes in a result of `statfs`. Blocks count in `frsize`, which old versions of Node do not
- * report. ramfs reports no blocks at all, which gives `Infinity`.
+ * The free bytes in a result of `statfs`. Blocks count in `frsize`, or in `bsize` on a file system
+ * that leaves it out. ramfs reports no blocks at all, which gives `Infinity`.
  */
 export function freeBytesOf(stats: {
   readonly blocks: number;

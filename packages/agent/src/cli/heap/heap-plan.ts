@@ -3,7 +3,7 @@ import { MIB } from './heap-decisions.js';
 /** The variable that turns the heap policy off. */
 const SWITCH = 'KONSUL_HEAP_POLICY';
 
-/** The limit of Node 20 and 22. Node 24 allows four times as much, and a smaller one costs CPU. */
+/** V8 allows twice as much. A smaller limit costs CPU. */
 const SEMI_SPACE_BYTES = 16 * MIB;
 /**
  * V8 allows a small heap to grow by 300 %. The garbage holds buffers and tables outside of the heap,

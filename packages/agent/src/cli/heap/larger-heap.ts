@@ -7,12 +7,6 @@ import { heapLimitBytes } from './v8-heap.js';
 /** Holds the operator's own `NODE_OPTIONS` in a process that has started itself again. */
 export const FORMER_OPTIONS = 'KONSUL_FORMER_NODE_OPTIONS';
 
-/** Functions that Node 20 lacks. */
-interface LaterProcess {
-  execve?(file: string, argv: readonly string[], env: NodeJS.ProcessEnv): never;
-  getBuiltinModule(name: 'node:sea'): { isSea(): boolean };
-}
-
 /** The plan for a server in this process. */
 export function presentPlan(): ServerHeapPlan {
   return planServerHeap({
@@ -30,13 +24,12 @@ export function presentPlan(): ServerHeapPlan {
  */
 export async function restartWithLargerHeap(isServer: () => Promise<boolean>): Promise<void> {
   const { wantedMebibytes } = presentPlan();
-  const later = process as unknown as LaterProcess;
   const { argv, argv0, execArgv, execPath, env } = process;
-  if (wantedMebibytes === undefined || later.execve === undefined) return;
+  if (wantedMebibytes === undefined) return;
   // The new process would lose the channel to its parent, and could not read a pipe again.
   if (process.send !== undefined || argv.some((word) => /(^|=)\/(dev|proc)\//.test(word))) return;
   if (!(await isServer())) return;
-  const isExecutable = later.getBuiltinModule('node:sea').isSea();
+  const isExecutable = process.getBuiltinModule('node:sea').isSea();
   const words = isExecutable ? argv.slice(2) : [...execArgv, ...argv.slice(1)];
   const former = env['NODE_OPTIONS'] ?? '';
   // The executable takes Node's flags only from this variable.
@@ -44,7 +37,7 @@ export async function restartWithLargerHeap(isServer: () => Promise<boolean>): P
   try {
     // A failure of the system call would abort the process.
     accessSync(execPath, constants.X_OK);
-    later.execve(execPath, [argv0, ...words], {
+    process.execve?.(execPath, [argv0, ...words], {
       ...env,
       NODE_OPTIONS: options,
       [FORMER_OPTIONS]: former,

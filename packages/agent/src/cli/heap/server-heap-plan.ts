@@ -13,7 +13,7 @@ export interface ServerMemory {
   /** V8's limit, which includes the young generation. */
   readonly heapLimitBytes: number;
   readonly machineBytes: number;
-  /** The limit of the control group. Node gives 0, undefined or a huge number if there is none. */
+  /** The limit of the control group. 0, undefined or a huge number stands for none. */
   readonly containerBytes: number | undefined;
 }
 

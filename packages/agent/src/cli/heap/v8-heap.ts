@@ -39,7 +39,7 @@ export function setOldGrowth(percent: number): void {
 /**
  * Starts a collection of the whole heap, which returns free memory to the system. It marks in small
  * steps and on other threads; a plain `gc()` would stop the process until all live data is marked.
- * If a collection is already running, Node 24 finishes that one instead.
+ * If a collection is already running, V8 finishes that one instead.
  */
 export function startTrim(): void {
   collector ??= findCollector();

@@ -142,10 +142,7 @@ export class Subscription {
   confirm(): Promise<Confirmation | undefined> {
     if (this.#isEnded || this.#confirming === 'overdue') return Promise.resolve(undefined);
     if (this.#next !== undefined) return this.#next.promise;
-    let resolve: Confirmed = () => undefined;
-    const promise = new Promise<Confirmation | undefined>((settle) => {
-      resolve = settle;
-    });
+    const { promise, resolve } = Promise.withResolvers<Confirmation | undefined>();
     this.#next = { promise, resolve };
     if (this.#confirming === 'no') this.#confirmSoon();
     return promise;

@@ -1,10 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-/** This also shrinks the room for young objects, which can take 128 MiB from Node 24 on. */
+/** This also shrinks the room for young objects, which can take 64 MiB. */
 const THOROUGH = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
 
-type Collector = (options?: typeof THOROUGH) => void;
+type Collector = (options: typeof THOROUGH) => void;
 
 let borrowed: Collector | undefined;
 
@@ -12,9 +12,7 @@ let borrowed: Collector | undefined;
 export function collectGarbage(): void {
   if (globalThis.gc === undefined) borrowed ??= borrowedCollector();
   const collect = (globalThis.gc ?? borrowed) as Collector;
-  // With options, Node 20 collects only young objects.
-  if (Number.parseInt(process.versions.node, 10) < 24) collect();
-  else collect(THOROUGH);
+  collect(THOROUGH);
 }
 
 /** The flag gives `gc` only to contexts that are created while it is set, so the program sees no change. */

@@ -4,8 +4,8 @@ import { oldHeapBytes } from './heap.js';
 const MIB = 1024 * 1024;
 
 test.each([
-  ['Node 20 with a flag', 304, '--max-old-space-size=256', undefined, 256],
-  ['Node 24 with a flag', 448, '--max_old_space_size=256', undefined, 256],
+  ['a flag', 352, '--max-old-space-size=256', undefined, 256],
+  ['a flag with underscores', 352, '--max_old_space_size=256', undefined, 256],
   ['two flags', 448, '--max-old-space-size=99 --max-old-space-size=256', undefined, 256],
   ['a flag that was set too late', 1_000, '--max-old-space-size=4096', undefined, 900],
   ['a worker thread', 112, '', 64, 64],

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { type Cancel, Cancellation } from '@konsul/runtime/internal';
 import { ClusterError, closedError, isClusterError, reasonOf } from '../../errors.js';
 import { sleep } from '../../node/waiting.js';
@@ -152,8 +151,6 @@ export class Lease {
   }
 
   async #look(): Promise<void> {
-    // Each open operation listens to the signal.
-    setMaxListeners(0, this.lost.abortSignal);
     const { clock } = this.#access.host;
     while (!this.isLost()) {
       if (clock.nowMs() - this.#renewingSinceMs >= RENEW_MS) this.#stalling?.onLateRenewal?.();

@@ -32,8 +32,6 @@ export class Nesting {
       const result = this.#context.run(inside, async () => work(input));
       return result.finally(() => {
         this.#asyncCount -= 1;
-        // Before Node 24, a storage that is enabled slows every promise of the process.
-        if (this.#asyncCount === 0) this.#context.disable();
       }) as Result;
     } finally {
       this.#inside = before;

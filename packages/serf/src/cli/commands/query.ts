@@ -59,15 +59,12 @@ export async function runQuery(
     readonly onRecord: (record: IpcRecord) => void;
   },
 ): Promise<void> {
-  let end: () => void = () => undefined;
-  const done = new Promise<'done'>((resolve) => {
-    end = () => resolve('done');
-  });
+  const { promise: done, resolve: end } = Promise.withResolvers<'done'>();
   // Hold back records that arrive before the query is reported as started.
   const early: IpcRecord[] = [];
   let isStarted = false;
   const take = (record: IpcRecord): void => {
-    if (record.type === 'done') end();
+    if (record.type === 'done') end('done');
     else if (!isOfNobody(record)) onRecord(record);
   };
   await attempt(

@@ -74,10 +74,7 @@ export async function runUntilSignal(
     leave().catch((error: unknown) => logger.warn('the registration stays', { error }));
   // Listen for signals before the metrics port is opened: an uncaught signal would end the process
   // without removing its registration.
-  let onSecond: () => void = () => undefined;
-  const second = new Promise<void>((resolve) => {
-    onSecond = resolve;
-  });
+  const { promise: second, resolve: onSecond } = Promise.withResolvers<void>();
   const first = new Promise<void>((resolve) => {
     let count = 0;
     host.onSignal((signal) => {

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import {
   booleanFlags,
   type FlagValues,
@@ -67,8 +66,6 @@ export const syncKubernetes: CliCommand = {
     const compareMs = compareIntervalOf(flags);
     const ended = new AbortController();
     const { signal } = ended;
-    // Every namespace adds two watches that listen for the signal.
-    setMaxListeners(0, signal);
     const api = new KubernetesApi(ownMachine(host.env), flags.text('kubeconfig'), signal);
     const node = new CatalogNode(client, flags.text('node')?.trim() || 'k8s-sync', signal);
     const sync = new CatalogSync(node, treatmentOf(flags), complain);

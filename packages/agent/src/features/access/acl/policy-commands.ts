@@ -1,7 +1,6 @@
 import { formatOfPlain } from '../../../config/plain-fields.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
 import { commandFailure } from '../../../store/command-failure.js';
-import { withFields } from '../../../store/indexed.js';
 import { messageCodec, text } from '../../../store/message.js';
 import { sharedBody } from '../../../store/shared-body.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -39,7 +38,7 @@ export const createPolicy: Command<'acl-policy-create', PolicyDefinition, AclPol
         placeProblem(definition);
       if (problem !== undefined) return problem;
       const { index } = transaction;
-      const policy = withFields(definition, { createIndex: index, modifyIndex: index });
+      const policy = { ...definition, createIndex: index, modifyIndex: index };
       transaction.table(policyTable).put(policy);
       return policy;
     },

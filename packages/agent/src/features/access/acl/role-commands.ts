@@ -2,7 +2,6 @@ import { formatOfPlain } from '../../../config/plain-fields.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
 import { commandFailure } from '../../../store/command-failure.js';
-import { withFields } from '../../../store/indexed.js';
 import { messageCodec, text } from '../../../store/message.js';
 import { sharedBody } from '../../../store/shared-body.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -32,7 +31,7 @@ export const createRole: Command<'acl-role-create', RoleDefinition, AclRole> = d
     const grants = resolveGrants(transaction, owner, definition);
     if (isFailure(grants)) return grants;
     const { index } = transaction;
-    const role = withFields(definition, { ...grants, createIndex: index, modifyIndex: index });
+    const role = { ...definition, ...grants, createIndex: index, modifyIndex: index };
     transaction.table(roleTable).put(role);
     return role;
   },

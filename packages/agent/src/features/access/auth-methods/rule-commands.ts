@@ -2,7 +2,6 @@ import { formatOfPlain } from '../../../config/plain-fields.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
 import { commandFailure } from '../../../store/command-failure.js';
-import { withFields } from '../../../store/indexed.js';
 import { messageCodec, text } from '../../../store/message.js';
 import { sharedBody } from '../../../store/shared-body.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -39,7 +38,7 @@ export const createBindingRule: Command<
       return commandFailure('INVALID', `cannot find auth method with name ${name}`);
     }
     const { index } = transaction;
-    const rule = withFields(definition, { createIndex: index, modifyIndex: index });
+    const rule = { ...definition, createIndex: index, modifyIndex: index };
     rules.put(rule);
     return rule;
   },

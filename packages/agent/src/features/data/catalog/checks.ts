@@ -1,7 +1,6 @@
 import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type Filtered, filterMap } from '../../../store/filtered.js';
-import { withFields } from '../../../store/indexed.js';
 import { listValues } from '../../../store/read-table.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
@@ -32,13 +31,14 @@ export function ensureCheck(
     );
   }
   const existing = transaction.table(checkTable).get(tableKey(node, checkId));
-  const check: HealthCheck = withFields(definition, {
+  const check: HealthCheck = {
+    ...definition,
     node,
     serviceName: service?.service ?? '',
     serviceTags: service?.tags ?? [],
     createIndex: existing?.createIndex ?? transaction.index,
     modifyIndex: existing?.modifyIndex ?? transaction.index,
-  });
+  };
   if (existing !== undefined) {
     if (isSame(check, existing)) return undefined;
     // If the check moves from one service to another, the health of both changes.

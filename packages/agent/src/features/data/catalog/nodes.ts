@@ -2,7 +2,6 @@ import type { TreeEntry } from '@konsul/runtime/tree';
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type Filtered, filteredOut, keep } from '../../../store/filtered.js';
-import { withFields } from '../../../store/indexed.js';
 import { listValues } from '../../../store/read-table.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
@@ -30,10 +29,11 @@ export function ensureNode(
   const conflict = findConflict(transaction, definition, { named, identified });
   if (conflict !== undefined) return conflict;
   const existing = identified ?? named;
-  const node: CatalogNode = withFields(definition, {
+  const node: CatalogNode = {
+    ...definition,
     createIndex: existing?.createIndex ?? transaction.index,
     modifyIndex: existing?.modifyIndex ?? transaction.index,
-  });
+  };
   if (existing !== undefined && isSame(node, existing)) return undefined;
   if (identified !== undefined && identified.node !== definition.node) {
     deleteNode(transaction, identified.node);

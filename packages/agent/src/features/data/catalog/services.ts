@@ -1,7 +1,6 @@
 import { tableKey } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type Filtered, filteredOut, filterMap, keep } from '../../../store/filtered.js';
-import { withFields } from '../../../store/indexed.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -24,12 +23,13 @@ export function ensureService(
   }
   const id = definition.id === '' ? definition.service : definition.id;
   const existing = transaction.table(serviceTable).get(tableKey(node, id));
-  const service: NodeService = withFields(definition, {
+  const service: NodeService = {
+    ...definition,
     id,
     node,
     createIndex: existing?.createIndex ?? transaction.index,
     modifyIndex: existing?.modifyIndex ?? transaction.index,
-  });
+  };
   if (existing !== undefined && isSame(service, existing)) return undefined;
   const changed = { ...service, modifyIndex: transaction.index };
   transaction.table(serviceTable).put(changed);

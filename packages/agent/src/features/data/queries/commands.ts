@@ -2,7 +2,6 @@ import { formatOfPlain } from '../../../config/plain-fields.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Command, defineCommand } from '../../../store/command.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
-import { withFields } from '../../../store/indexed.js';
 import { flag, messageCodec, nested, text } from '../../../store/message.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
@@ -93,7 +92,7 @@ export function setQuery(
   if (problem !== undefined) return commandFailure('INVALID', problem);
   const { index } = transaction;
   const { createIndex, modifyIndex } = existing ?? { createIndex: index, modifyIndex: index };
-  const changed: PreparedQuery = withFields(query, { createIndex, modifyIndex });
+  const changed: PreparedQuery = { ...query, createIndex, modifyIndex };
   if (isSame(changed, existing)) return undefined;
   // A new name changes the key of a global query, so delete the row with the old key.
   if (existing !== undefined && queryTable.key(existing) !== queryTable.key(changed)) {

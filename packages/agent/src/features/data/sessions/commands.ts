@@ -1,7 +1,6 @@
 import { tableKey } from '../../../store/byte-string.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
-import { withFields } from '../../../store/indexed.js';
 import { messageCodec, texts } from '../../../store/message.js';
 import { sharedBody } from '../../../store/shared-body.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
@@ -77,7 +76,7 @@ export function createSession(
     }
   }
   const { index } = transaction;
-  sessions.put(withFields(definition, { createIndex: index, modifyIndex: index }));
+  sessions.put({ ...definition, createIndex: index, modifyIndex: index });
   updateSessionChecks(transaction, definition, true);
   return undefined;
 }

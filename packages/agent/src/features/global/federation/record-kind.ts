@@ -1,7 +1,7 @@
 import type { AclDemand } from '../../../request/access-rule.js';
 import { bytesOf, toByteString } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
-import { type Indexed, withFields } from '../../../store/indexed.js';
+import type { Indexed } from '../../../store/indexed.js';
 import { isSame, isSameBytes } from '../../../store/structural-equality.js';
 import type { Table } from '../../../store/table.js';
 import type { GlobalKind } from '../../global-kind.js';
@@ -69,7 +69,7 @@ export function recordKind<Content extends object, Further extends string>(
       const rows = transaction.table(table);
       const before = rows.get(key);
       const { createIndex, modifyIndex } = before ?? { createIndex: index, modifyIndex: index };
-      const row = withFields(contentOf(bytes), { createIndex, modifyIndex });
+      const row = { ...contentOf(bytes), createIndex, modifyIndex };
       if (!isSame(row, before)) rows.put({ ...row, modifyIndex: index });
     },
     delete: (transaction, key) => transaction.table(table).delete(key),

@@ -1,5 +1,4 @@
 import { type Command, defineCommand } from '../../../store/command.js';
-import { withFields } from '../../../store/indexed.js';
 import { count, flag, messageCodec, nested, text } from '../../../store/message.js';
 import { sharedBody } from '../../../store/shared-body.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
@@ -104,7 +103,5 @@ export function putEntry(transaction: StateTransaction, entry: EntryDefinition):
   const existing = entries.get(entryKey(entry.kind, entry.name));
   const { index } = transaction;
   if (existing !== undefined && isSame(existing.content, entry.content)) return;
-  entries.put(
-    withFields(entry, { createIndex: existing?.createIndex ?? index, modifyIndex: index }),
-  );
+  entries.put({ ...entry, createIndex: existing?.createIndex ?? index, modifyIndex: index });
 }

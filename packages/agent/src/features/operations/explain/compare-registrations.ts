@@ -28,9 +28,11 @@ export function compareRegistrations(
   instances: readonly ServiceHealth[],
   inMesh: readonly ServiceHealth[],
 ): Mismatches {
-  const byHost = groupBy(instances, hostOf);
-  const byPlace = groupBy(instances, placeOf);
-  const byId = groupBy(instances, ({ node, service }) => JSON.stringify([node.node, service.id]));
+  const byHost = Map.groupBy(instances, hostOf);
+  const byPlace = Map.groupBy(instances, placeOf);
+  const byId = Map.groupBy(instances, ({ node, service }) =>
+    JSON.stringify([node.node, service.id]),
+  );
   const served = ({ node, service }: ServiceHealth): ServiceHealth | undefined =>
     byId.get(JSON.stringify([node.node, service.proxy?.destinationServiceId]))?.[0];
   const proxied = new Set(inMesh.map(served));
@@ -178,18 +180,4 @@ function finding(instance: ServiceHealth, evidence: string): Finding {
 
 function shown(found: readonly Finding[]): readonly Finding[] {
   return found.slice(0, SHOWN_COUNT_MAX);
-}
-
-function groupBy(
-  instances: readonly ServiceHealth[],
-  keyOf: (instance: ServiceHealth) => string,
-): ReadonlyMap<string, readonly ServiceHealth[]> {
-  const groups = new Map<string, ServiceHealth[]>();
-  for (const instance of instances) {
-    const key = keyOf(instance);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [instance]);
-    else group.push(instance);
-  }
-  return groups;
 }

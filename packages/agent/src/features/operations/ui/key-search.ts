@@ -68,7 +68,7 @@ export const uiKeys: ReadEndpoint<KeySearch, readonly FoundKey[], Filtered<Found
  * markers, so that the consumer counts the work and pauses.
  */
 export function* matchingKeys(pairs: Filtered<KvPair>, search: KeySearch): Filtered<FoundKey> {
-  const sought = new RegExp(search.text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i');
+  const sought = new RegExp(RegExp.escape(search.text), 'i');
   for (const pair of pairs) {
     if (pair !== filteredOut && sought.test(fromByteString(pair.key))) {
       yield foundKey(pair, '');

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import type * as api from '@konsul/client/api';
 import { type Clock, timeoutSignal, toAbortSignal } from '@konsul/runtime/internal';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
@@ -40,7 +39,5 @@ export function partOptions(
   clock: Clock,
 ): RequestOptions & { readonly signal: AbortSignal } {
   const shared = AbortSignal.any([toAbortSignal(signal), timeoutSignal(clock, PART_TIMEOUT_MS)]);
-  // Each call listens to the signal, and some answers call every datacenter.
-  setMaxListeners(0, shared);
   return { ...options, signal: shared };
 }

@@ -2,7 +2,7 @@ import type { WriteOperation } from '@konsul/replicator/core';
 import type { ByteString } from '../../../../store/byte-string.js';
 import type { CommandFailure } from '../../../../store/command-failure.js';
 import type { HasHooks } from '../../../../store/hooks.js';
-import { type Indexed, withFields } from '../../../../store/indexed.js';
+import type { Indexed } from '../../../../store/indexed.js';
 import type { StateTransaction } from '../../../../store/state-transaction.js';
 import { isSame } from '../../../../store/structural-equality.js';
 import type { AnyTable, Table } from '../../../../store/table.js';
@@ -89,14 +89,13 @@ export class RowWriter {
     if (stored === undefined) return;
     if (former !== undefined) {
       const { createIndex, modifyIndex } = former;
-      if (isSame(withFields(stored, { createIndex, modifyIndex }), former))
-        return void rows.put(former);
+      if (isSame({ ...stored, createIndex, modifyIndex }, former)) return void rows.put(former);
     }
     const isUsable = (own: number): boolean => own > 0 && own < index;
     const isNewer = imported.modifyIndex > (former?.modifyIndex ?? 0);
     const modifyIndex = isUsable(imported.modifyIndex) && isNewer ? imported.modifyIndex : index;
     const createIndex = isUsable(imported.createIndex) ? imported.createIndex : modifyIndex;
-    rows.put(withFields(stored, { createIndex, modifyIndex }));
+    rows.put({ ...stored, createIndex, modifyIndex });
     this.#note(table, key);
   }
 

@@ -1,7 +1,7 @@
 import type { Version } from '@konsul/replicator/core';
 import type { ByteString } from '../../../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../../../store/codec.js';
-import { type Indexed, withFields } from '../../../../../store/indexed.js';
+import type { Indexed } from '../../../../../store/indexed.js';
 import { type State, tablesIndex } from '../../../../../store/state.js';
 import type { StateTransaction } from '../../../../../store/state-transaction.js';
 import type { Table } from '../../../../../store/table.js';
@@ -54,7 +54,7 @@ export function resolvedTokens(
     const rowOf = (value: Uint8Array | undefined): (Content & Indexed) | undefined => {
       const content = value && codec.decode(value);
       if (content === undefined || isMalformed(content)) return undefined;
-      return withFields(content, { createIndex: index, modifyIndex: index });
+      return { ...content, createIndex: index, modifyIndex: index };
     };
     const own = items.filter(({ key }) => key.startsWith(prefix));
     return new Map(own.map(({ key, value }) => [key, rowOf(value)]));
