@@ -165,7 +165,8 @@ test('a library with undici 7 reaches a service and another host', async () => {
       const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
       const ignore = () => true;
       const handler = { onConnect: ignore, onHeaders: ignore, onData: resolve, onError: reject };
-      through.dispatch({ origin, path: '/', method: 'GET' }, handler as Dispatcher.DispatchHandler);
+      const options = { origin, path: '/', method: 'GET', dispatcher: through };
+      through.dispatch(options, handler as Dispatcher.DispatchHandler);
       expect(String(await promise)).toBe('web');
     }
   }

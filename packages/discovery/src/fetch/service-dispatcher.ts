@@ -126,8 +126,11 @@ function routing(
   toService: Dispatcher.Dispatch,
   toOthers: Dispatcher.Dispatch,
 ): Dispatcher {
-  const dispatch: Dispatcher.Dispatch = (request, handler) =>
-    hostOf(request) === undefined ? toOthers(request, handler) : toService(request, handler);
+  const dispatch: Dispatcher.Dispatch = (given, handler) => {
+    // undici 7 passes the option `dispatcher` on, and undici 8 refuses it here.
+    const { dispatcher: _, ...request } = given as typeof given & { dispatcher?: unknown };
+    return (hostOf(request) === undefined ? toOthers : toService)(request, handler);
+  };
   return new Proxy(base, {
     get: (target, key) => (key === 'dispatch' ? dispatch : Reflect.get(target, key)),
   });
