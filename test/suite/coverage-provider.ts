@@ -6,9 +6,6 @@ import v8 from '@vitest/coverage-v8';
 import type { V8CoverageProvider } from '@vitest/coverage-v8/dist/provider.js';
 import type { CoverageProviderModule } from 'vitest/node';
 
-/** Each merge goes through all earlier results, so one for each test file would take minutes. */
-const BATCH_SIZE = 100;
-
 interface FileCoverage {
   readonly result: readonly { readonly url: string }[];
 }
@@ -31,15 +28,11 @@ async function getProvider(): Promise<V8CoverageProvider> {
     });
 
   provider.readCoverageFiles = async ({ onFileRead, onFinished, onDebug }) => {
-    const batch: FileCoverage[] = [];
     const merge = onFileRead as (coverage: FileCoverage) => void;
-    const flush = (): void => merge({ result: batch.splice(0).flatMap(withSourceUrls) });
     await read<FileCoverage>({
       onDebug,
-      onFileRead(coverage) {
-        if (batch.push(coverage) === BATCH_SIZE) flush();
-      },
-      onFinished: async () => flush(),
+      onFileRead: (coverage) => merge({ result: withSourceUrls(coverage) }),
+      onFinished: async () => undefined,
     });
     // All projects run the same compiled files, so their results are converted together.
     await onFinished(provider.ctx.getRootProject(), 'ssr');
