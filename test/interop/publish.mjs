@@ -44,9 +44,18 @@ const MANAGERS = {
     command: ['npm', 'install', '--no-audit', '--no-fund'],
   }),
   pnpm: ({ local, cache }) => ({
-    // Without hoisting, a package finds only the dependencies that it declares.
-    files: { '.npmrc': `@konsul:registry=${local}\nhoist=false\nupdate-notifier=false\n` },
-    command: [programs.pnpm, 'add', `--store-dir=${cache}`, `--cache-dir=${cache}`],
+    files: {
+      '.npmrc': `@konsul:registry=${local}\n`,
+      'pnpm-workspace.yaml': JSON.stringify({
+        // Without hoisting, a package finds only the dependencies that it declares.
+        hoist: false,
+        minimumReleaseAgeExclude: ['@konsul/*'],
+        storeDir: cache,
+        cacheDir: cache,
+        updateNotifier: false,
+      }),
+    },
+    command: [programs.pnpm, 'add'],
   }),
   yarn: ({ local, usual, cache }) => ({
     files: {

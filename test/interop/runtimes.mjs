@@ -15,7 +15,7 @@ import { installPackages, run } from './publish/programs.mjs';
 import { followInstallGuide } from './runtimes/install-guide.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const RUNTIMES = ['bun@1.5.0', 'deno@2.9.6', 'jest@30.5.2'];
+const RUNTIMES = ['bun@1.5.0', 'deno@2.9.10', 'jest@30.5.2'];
 const PARTS = {
   libraries: () => runApp('libraries'),
   'store-client': () => runApp('store-client'),

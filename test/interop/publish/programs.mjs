@@ -5,8 +5,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** Later releases of Verdaccio need Node 22. */
-const PACKAGES = ['verdaccio@6.8.0', 'pnpm@10.34.10', '@yarnpkg/cli-dist@4.19.0'];
+const PACKAGES = ['verdaccio@6.10.4', 'pnpm@12.31.0', '@yarnpkg/cli-dist@4.19.0'];
 const STEP_MS_MAX = 900_000;
 
 /** This process's variables, without the settings that `npm run` passes on for the checkout. */
