@@ -40,8 +40,7 @@ const sessionClient = {
 
 await serve({
   sessions: new RedisSessions({ client: sessionClient }),
-  // Its types know only version 5 of the client.
-  pages: new KeyvRedis(/** @type {any} */ (client)),
+  pages: new KeyvRedis(client),
   limits: (name) =>
     new RedisLimits({
       prefix: `${name}:`,
