@@ -56,6 +56,8 @@ function useOpenFirst(search: string, values: boolean): (() => void) | undefined
   const query = { stale: true, search, values };
   const version = JSON.stringify(query);
   const open = async (signal: AbortSignal): Promise<void> => {
+    // The effect of the last keystroke can run after Enter, and must not cancel it.
+    if (entered === undefined) return;
     try {
       if (entered !== version) return;
       const [first] = (await client.call('GET /v1/internal/ui/keys', { query, signal })).Keys;
