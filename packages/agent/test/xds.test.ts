@@ -287,7 +287,11 @@ test('a configuration that Envoy refuses shows in explain while the stream lasts
 });
 
 test('a wrong method or frame ends its stream with the cause', async () => {
-  expect(await open('', 'a', { method: 'Delta' }).ended).toMatch(/^12 .*konsul connect envoy/);
+  const refused = open('', 'a', { method: 'Delta' });
+  refused.ask('Cluster');
+  expect(await refused.ended).toMatch(/^12 .*konsul connect envoy/);
+  // The peer never ends its half.
+  await expect.poll(() => refused.stream.destroyed).toBe(true);
   const frames = {
     compressed: '0100000000',
     'may have': '00ffffffff',

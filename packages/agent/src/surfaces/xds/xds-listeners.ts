@@ -170,9 +170,8 @@ export class XdsListeners {
       headers[':method'] === 'POST' && headers['content-type']?.startsWith('application/grpc');
     const refuse = (status: Status, reason: string): void => {
       const head = { ':status': isGrpc ? 200 : 415, 'content-type': 'application/grpc' };
+      // Node closes a stream that nobody reads once this is sent. `close` would reset it before that.
       stream.respond({ ...head, ...trailersOf(status, reason) }, { endStream: true });
-      // A peer that never ends its half must not keep the stream.
-      stream.close();
     };
     const source = plainAddress(stream.session?.socket.remoteAddress ?? '');
     if (!isGrpc || headers[':path'] !== METHOD) {
