@@ -44,6 +44,16 @@ test.each(['20.20.2', '24.24.0', '25.9.0'])('Node %s is refused before it instal
   expect(prepare(version, 'other')).toEqual({ status: 1, stderr, hasInstalled: false });
 });
 
+test('the installed command refuses an older Node, too', () => {
+  const setUp = "Object.defineProperty(process.versions, 'node', { value: '24.24.0' })";
+  const program = `${rootDirectory}packages/agent/bin/konsul.cjs`;
+  expect(folderWith({}).run(setUp, program, 'version')).toMatchObject({
+    status: 1,
+    stdout: '',
+    stderr: 'Konsul needs Node 26 or newer, but this is Node 24.24.0.\n',
+  });
+});
+
 test('the checked version is the one that the package declares', () => {
   expect(JSON.parse(readText('package.json')).engines.node).toBe('>=26');
 });
