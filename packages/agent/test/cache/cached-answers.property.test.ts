@@ -1,12 +1,11 @@
-import type { Transform } from 'node:stream';
 import { fc } from '@fast-check/vitest';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { checkProperty } from '../../../../test/support/check-property.js';
 import { answerChanges, type Changes } from '../../src/request/cache/changes-endpoint.js';
 import type { Command } from '../support/commands.js';
 import * as make from './commands.js';
 import { Comparison, type Event, type Mistakes, type Question } from './comparison.js';
-import { gzipPrototype } from './compressions.js';
+import { delayCompression } from './compressions.js';
 
 const { SECRETS, RULES } = make;
 const RUN_COUNT = Number(process.env['READY_RUNS'] ?? 30);
@@ -111,15 +110,7 @@ test('every cached answer equals one made anew, whatever happens to data, rights
 
 // The cached and the uncached blocking query each compress their own answer, in either order.
 test.each([1, 2])('a watch does not count as late if compression %i of 2 is slow', async (slow) => {
-  const compress = gzipPrototype._transform;
-  const streams = new Set<Transform>();
-  const spy = vi.spyOn(gzipPrototype, '_transform');
-  onTestFinished(() => spy.mockRestore());
-  spy.mockImplementation(function (this: Transform, ...input) {
-    if (!streams.has(this) && streams.add(this).size === slow) {
-      setTimeout(() => compress.apply(this, input), 100);
-    } else compress.apply(this, input);
-  });
+  const streams = delayCompression(slow);
   const path = '/v1/kv/a?raw';
   await new Comparison([
     { type: 'http', agent: 'client', path, mode: '', token: SECRETS.direct, takesGzip: true },
