@@ -27,6 +27,6 @@ export function sqliteCounter() {
       );
     },
   });
-  const read = () => machine.database.prepare('SELECT count FROM counter').get()?.count ?? 0;
+  const read = () => machine.database.prepare('SELECT count FROM counter').get()?.['count'] ?? 0;
   return { name: 'node:sqlite', machine, read };
 }
