@@ -41,6 +41,8 @@ const REMOVED = [
 
 export const EXPORT_BREAKS: readonly string[] = [
   ...REMOVED.map((name) => `${name} is removed`),
+  // Unset differs from `false`: writes are then durable while automatic failover is in effect.
+  'AgentSettings.globalData.durableWrites was boolean, and is boolean | undefined',
   'AgentSettings.globalData.primaryExecutes was "auto" | "on" | "off", and is "auto" | "on"',
   // The reason `not-understood-by-all` is removed.
   'RaftError.reason was RaftErrorReason | undefined, and is RaftErrorReason | undefined',
