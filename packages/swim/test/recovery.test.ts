@@ -44,7 +44,7 @@ describe('an accused member that pings us', () => {
     expect(packet?.to).toBe(hostOf('m1'));
     expect(packet?.messages.slice(0, 2)).toMatchObject([ack, dead('m1', 1, 'm0')]);
     // Other waiting updates fill the rest of the packet.
-    expect(packet?.messages.slice(2)).toContainEqual(alive('m3'));
+    expect(packet?.messages.slice(2)).toContainEqual(alive('m3', 1, { meta: Buffer.alloc(0) }));
   });
 
   test('learns that it is suspected, with the incarnation of the accusation', () => {

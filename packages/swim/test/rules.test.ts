@@ -26,7 +26,9 @@ describe('an alive message', () => {
     bench.hear('m2', alive('m2'));
     bench.run(400);
     const reported = bench.takeSent().filter(({ to }) => to === hostOf('m2'));
-    expect(reported.flatMap(({ messages }) => messages)).toContainEqual(alive('m1'));
+    expect(reported.flatMap(({ messages }) => messages)).toContainEqual(
+      alive('m1', 1, { meta: Buffer.alloc(0) }),
+    );
   });
 
   test('that an exchange repeats changes nothing; a newer one, or one with another address, is judged', () => {
