@@ -70,7 +70,7 @@ async function warmUp(side, row, options) {
   const cold = await measureOnce(side, row, options);
   // A lone operation runs the code of the row before it, and would take minutes.
   const wanted = row.name.endsWith('-lone') ? 0 : options.warm;
-  for (let { count } = cold; count < wanted; )
+  for (let { count } = cold; count < wanted;)
     count += (await measureOnce(side, row, options)).count;
   return cold;
 }

@@ -13,7 +13,7 @@ export async function runLoad({ operation, callerCount, durationMs }) {
   const startedAtMs = performance.now();
   const endAtMs = startedAtMs + durationMs;
   const call = async (caller) => {
-    for (let nowMs = performance.now(); nowMs < endAtMs; ) {
+    for (let nowMs = performance.now(); nowMs < endAtMs;) {
       const sentAtMs = nowMs;
       try {
         await operation(caller);

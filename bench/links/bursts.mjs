@@ -83,7 +83,7 @@ export async function measureBurst(hub, to, { method, count, valueBytes }) {
   const set = (Key) => ({
     KV: { Verb: 'set', Key, Value: randomBytes(valueBytes).toString('base64') },
   });
-  for (const left = method === 'GET' ? [...keys] : []; left.length > 0; )
+  for (const left = method === 'GET' ? [...keys] : []; left.length > 0;)
     await must(hub, to, 'PUT /v1/txn', left.splice(0, TRANSACTION_COUNT_MAX).map(set));
   hub.limit(THIN_KBIT_PER_S);
   await hub.sleep(3000);

@@ -24,7 +24,7 @@ async function createMirror({ federation, ...hub }, From) {
 function followList(hub) {
   let isOver = false;
   const following = (async () => {
-    for (let index = 0; !isOver; ) {
+    for (let index = 0; !isOver;) {
       const path = `/v1/kv/out/?recurse&dc=dc2&consistent&wait=10s&index=${index}`;
       index = (await hub.request('dc1', 'GET', path)).headers['x-consul-index'];
     }
@@ -91,7 +91,7 @@ export async function measureDelays(hub, roundCount) {
       const startMs = hub.nowMs();
       const pause = hub.sleep(SHOP_INTERVAL_MS);
       await must(hub, shop, 'PUT /v1/kv/out/stock', `${round}`);
-      for (let answer; answer?.text !== `${round}`; ) {
+      for (let answer; answer?.text !== `${round}`;) {
         const index = answer?.headers['x-consul-index'] ?? 0;
         answer = await hub.request('dc1', 'GET', `/v1/kv/sites/${shop}/stock?raw&index=${index}`);
       }

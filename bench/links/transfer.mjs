@@ -22,7 +22,7 @@ export async function writeData(hub, name, valueBytes, totalBytes = TOTAL_BYTES)
   const set = (Key) => ({
     KV: { Verb: 'set', Key, Value: randomBytes(valueBytes).toString('base64') },
   });
-  for (const left = [...keys]; left.length > 0; ) {
+  for (const left = [...keys]; left.length > 0;) {
     const batch = left.splice(0, Math.ceil(TRANSACTION_BYTES / valueBytes));
     if (batch.length > 1) await must(hub, name, 'PUT /v1/txn', batch.map(set));
     else await must(hub, name, `PUT /v1/kv/${batch[0]}`, randomBytes(valueBytes));

@@ -65,7 +65,7 @@ async function measureSide(side) {
 async function watch(group, leader, name) {
   const samples = [];
   const startedAtMs = performance.now();
-  for (let minutes = 0; minutes < options.minutes; ) {
+  for (let minutes = 0; minutes < options.minutes;) {
     await sleep(options.sample * 1_000);
     minutes = (performance.now() - startedAtMs) / 60_000;
     const { rss } = await group.ask(leader, { cmd: 'cpu' });

@@ -43,7 +43,7 @@ class Server {
     const { read, rule, response } = endpointNamed(name);
     const { value } = read(this.state, request, agent.ignoredWatches);
     let count = 0;
-    for (const parts = new agent.ListParts(value, agent.PART_WEIGHT_MAX); !parts.isDone; ) {
+    for (const parts = new agent.ListParts(value, agent.PART_WEIGHT_MAX); !parts.isDone;) {
       const shown = rule.show(parts.take(), mayAll).value;
       response.encode(shown);
       count += shown.length;

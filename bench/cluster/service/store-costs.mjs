@@ -25,7 +25,7 @@ export function measureSet(options) {
     withSide(startOurs(beside(options)), async (bare) => {
       const sides = Object.entries({ set: store, submit: bare });
       for (const [, side] of sides)
-        for (let count = 0; count < Math.min(options.warm, WARM_UP_SET_COUNT); )
+        for (let count = 0; count < Math.min(options.warm, WARM_UP_SET_COUNT);)
           count += await row.work((await side.roles()).follower, { secs: 1 });
       const rounds = [];
       for (let run = 0; run < options.runs; run += 1) {

@@ -32,7 +32,7 @@ function behindBalancer(replies: Readonly<Record<string, Reply[]>> = {}) {
     return { status, headers, body: new TextEncoder().encode(text) };
   };
   const pass = async (ms: number): Promise<void> => {
-    for (const untilMs = nowMs + ms; nowMs < untilMs; ) {
+    for (const untilMs = nowMs + ms; nowMs < untilMs;) {
       await setImmediate();
       nowMs += 250;
       for (const [fire, atMs] of [...timers]) if (atMs <= nowMs && timers.delete(fire)) fire();

@@ -7,11 +7,7 @@
  * - `CLOSED`: a call came after `close`. Nothing was sent.
  */
 export type DiscoveryErrorCode =
-  | 'INVALID_CONFIG'
-  | 'AGENT_UNREACHABLE'
-  | 'NO_INSTANCE'
-  | 'UNSUPPORTED'
-  | 'CLOSED';
+  'INVALID_CONFIG' | 'AGENT_UNREACHABLE' | 'NO_INSTANCE' | 'UNSUPPORTED' | 'CLOSED';
 
 /** Every error that this package raises. Recognise it with {@link isDiscoveryError}. */
 export class DiscoveryError extends Error {

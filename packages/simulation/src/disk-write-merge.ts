@@ -10,8 +10,7 @@ export interface ContentWrite {
 
 /** A change of a file's content. */
 export type ContentChange =
-  | ContentWrite
-  | { readonly type: 'truncate'; readonly sizeBytes: number };
+  ContentWrite | { readonly type: 'truncate'; readonly sizeBytes: number };
 
 /** A sync may still end with an `awaited` change, so it stays, and so does the content before it. */
 export type ChangeState = 'unsynced' | 'awaited' | 'durable';

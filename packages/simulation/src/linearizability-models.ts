@@ -49,8 +49,7 @@ export const registerModel: SequentialModel<RegisterState, RegisterInput, Regist
 
 /** Operations on a list that only grows. */
 export type AppendInput =
-  | { readonly type: 'append'; readonly value: string }
-  | { readonly type: 'read' };
+  { readonly type: 'append'; readonly value: string } | { readonly type: 'read' };
 
 /** The whole list for a read; undefined for an append. */
 export type AppendOutput = readonly string[] | undefined;

@@ -17,13 +17,7 @@ export type NetworkEventType =
 
 /** The reason why a datagram was not delivered. */
 export type DropReason =
-  | 'loss'
-  | 'cut'
-  | 'host-down'
-  | 'unknown-host'
-  | 'closed-port'
-  | 'oversize'
-  | 'queue-full';
+  'loss' | 'cut' | 'host-down' | 'unknown-host' | 'closed-port' | 'oversize' | 'queue-full';
 
 /** One event on the network. An observer must not call into the network. */
 export interface NetworkEvent {

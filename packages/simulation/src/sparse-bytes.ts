@@ -106,7 +106,7 @@ export class SparseBytes {
 }
 
 function* spansOf(position: number, lengthBytes: number): Generator<Span> {
-  for (let inRange = 0; inRange < lengthBytes; ) {
+  for (let inRange = 0; inRange < lengthBytes;) {
     const inPage = (position + inRange) % PAGE_BYTES;
     const length = Math.min(PAGE_BYTES - inPage, lengthBytes - inRange);
     yield { page: Math.floor((position + inRange) / PAGE_BYTES), inPage, inRange, length };

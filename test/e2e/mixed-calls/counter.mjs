@@ -62,7 +62,7 @@ export class Counter {
   watch(client, mode) {
     const query = `the ${mode || 'default'} query at ${client.name}`;
     const repeat = async () => {
-      for (let index = 0; ; ) {
+      for (let index = 0; ;) {
         const floor = mode === '' ? this.value : (this.#watched.get(query) ?? 0);
         const answer = await this.#read(client, `${mode}&index=${index}&wait=${WAIT}`, floor);
         this.#watched.set(query, Number(answer.body));

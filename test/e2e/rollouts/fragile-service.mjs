@@ -43,7 +43,7 @@ export class FragileService {
   }
 
   async #follow() {
-    for (let index = 0; ; ) {
+    for (let index = 0; ;) {
       try {
         const path = `/v1/kv/${KEY}?raw&index=${index}&wait=30s`;
         const answer = await this.#agent.http(path, { timeoutMs: WAIT_MS });

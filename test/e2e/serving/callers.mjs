@@ -91,7 +91,7 @@ export class Callers {
 
   async #read(kind, caller, path, isBlocking) {
     const served = this.#begin(kind);
-    for (let index = '0'; !this.#isStopped; ) {
+    for (let index = '0'; !this.#isStopped;) {
       const line = `GET ${path}${isBlocking ? `&index=${index}` : ''}`;
       const { status, headers, text } = await caller.ask(line).catch(() => ({}));
       index = headers?.['x-consul-index'] ?? index;

@@ -40,7 +40,7 @@ export function disturbancePlan({ seed, names, durationS }) {
   const freeAtS = new Map(victims.map((name) => [name, 0]));
   const countMax = Math.max(1, Math.floor(victims.length * DISTURBED_SHARE));
   const disturbances = [];
-  for (let atS = 0; ; ) {
+  for (let atS = 0; ;) {
     atS += randomBetween(rng, ...PAUSE_BETWEEN_S);
     if (atS >= durationS) return { untouched, disturbances };
     const type = pick(rng, ['stop', 'kill']);

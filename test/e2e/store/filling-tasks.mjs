@@ -28,7 +28,7 @@ class Outcomes {
 async function writeUntilRefused(writerCount, write, countMax = Infinity) {
   const outcomes = new Outcomes();
   const run = async () => {
-    for (let isTaken = true; isTaken && outcomes.count < countMax; )
+    for (let isTaken = true; isTaken && outcomes.count < countMax;)
       isTaken = await outcomes.note(write(randomUUID()));
   };
   await Promise.all(Array.from({ length: writerCount }, run));

@@ -56,7 +56,7 @@ export function loadTasks(store, note) {
 
   async function all(readPage, keyOf) {
     const items = [];
-    for (let page = await readPage({}); page.length > 0; ) {
+    for (let page = await readPage({}); page.length > 0;) {
       items.push(...page);
       page = await readPage({ after: keyOf(page.at(-1)) });
     }

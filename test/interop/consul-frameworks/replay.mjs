@@ -121,7 +121,7 @@ export async function replay(entry, { secret, send, eventually, repeatsHeartbeat
   await play(entry.running);
 
   const watchUntilGone = async () => {
-    for (let { answer } = served; answer.body.length > 0; ) {
+    for (let { answer } = served; answer.body.length > 0;) {
       const index = answer.headers['x-consul-index'];
       ({ answer } = await expect([`GET ${entry.watch.replace('<index>', index)}`]));
     }

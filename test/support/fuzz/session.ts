@@ -31,7 +31,7 @@ export function writeSession(steps: readonly SessionStep[]): Uint8Array {
 export function readSession(session: Uint8Array): readonly SessionStep[] {
   const view = Buffer.from(session);
   const steps: SessionStep[] = [];
-  for (let offset = 0; offset + HEADER_BYTES <= view.length; ) {
+  for (let offset = 0; offset + HEADER_BYTES <= view.length;) {
     const end = offset + HEADER_BYTES + view.readUInt16BE(offset + 3);
     const bytes = Uint8Array.from(view.subarray(offset + HEADER_BYTES, end));
     steps.push({ kind: view[offset] ?? 0, value: view.readUInt16BE(offset + 1), bytes });

@@ -89,7 +89,7 @@ function bodyOf(head, bytes) {
 export function contentOf({ head, body }) {
   if (!CHUNKED.test(head)) return body;
   const chunks = [];
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const from = body.indexOf(CRLF, at) + CRLF.length;
     const to = from + Number.parseInt(body.toString('latin1', at, from), 16);
     chunks.push(body.subarray(from, to));

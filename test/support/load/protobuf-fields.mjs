@@ -26,7 +26,7 @@ export function decode(numbers, bytes = NO_BYTES) {
 
 /** @returns {Generator<[number, any]>} the fields that are counts or bytes, with their numbers. */
 export function* fieldsOf(bytes) {
-  for (const reader = Reader.create(bytes); reader.pos < reader.len; ) {
+  for (const reader = Reader.create(bytes); reader.pos < reader.len;) {
     const tag = reader.uint32();
     if (tag % 8 === 0) yield [tag >>> 3, reader.uint32()];
     else if (tag % 8 === 2) yield [tag >>> 3, reader.bytes()];

@@ -5,12 +5,7 @@ import type { Options } from '../options.js';
 
 /** A row of the paper's tables. */
 export type ConfigurationName =
-  | 'SWIM'
-  | 'LHA-Probe'
-  | 'LHA-Suspicion'
-  | 'Buddy System'
-  | 'Lifeguard'
-  | 'Konsul defaults';
+  'SWIM' | 'LHA-Probe' | 'LHA-Suspicion' | 'Buddy System' | 'Lifeguard' | 'Konsul defaults';
 
 /** The configurations in the paper. */
 export const PAPER_NAMES: readonly ConfigurationName[] = [

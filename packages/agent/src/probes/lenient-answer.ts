@@ -57,7 +57,7 @@ export class HeadRewriter {
   /** @throws Error if Go's client would refuse the head, too, or if it is too long. */
   take(chunk: Buffer): Buffer {
     if (this.#isInBody) return chunk;
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const end = chunk.indexOf(LINE_FEED, at) + 1 || chunk.length;
       this.#headBytes += end - at;
       if (this.#headBytes > this.#headBytesMax) {

@@ -13,7 +13,7 @@ export function cutRepeated(message: Uint8Array, bytesMax: number): readonly Uin
   // Handle only one-byte tags. That covers field numbers up to 15, and lists use field 1.
   if ((tag & 7) !== LENGTH_DELIMITED || tag > 0x7f) return [message];
   let partAt = 0;
-  for (let at = 0; at < message.length; ) {
+  for (let at = 0; at < message.length;) {
     if (message[at] !== tag) return [message];
     const length = readVarint(message, at + 1);
     if (length === undefined) return [message];

@@ -60,8 +60,7 @@ export interface ForwarderOptions extends Omit<PeerCallsOptions, 'writes'> {
  * (undefined if no leader is known).
  */
 export type LeaderOrAnswer =
-  | { readonly answer: Promise<Answer> }
-  | { readonly leader: NetworkEndpoint | undefined };
+  { readonly answer: Promise<Answer> } | { readonly leader: NetworkEndpoint | undefined };
 
 /** Finds the leader of a server. */
 export interface LeaderSource extends LeaderWatch {
@@ -287,7 +286,7 @@ export class Forwarder {
     const startedAtMs = clock.nowMs();
     const isBlocking = call.options.minIndex > 0;
     let previousWaitMs = 0;
-    for (let attemptCount = 1, lossCount = 0; ; ) {
+    for (let attemptCount = 1, lossCount = 0; ;) {
       try {
         return await attempt();
       } catch (error) {

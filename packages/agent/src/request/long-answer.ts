@@ -77,7 +77,7 @@ export class ListParts {
    */
   take(): readonly unknown[] {
     const part: unknown[] = [];
-    for (let weight = 0; weight < this.#weightMax && this.#next.done !== true; ) {
+    for (let weight = 0; weight < this.#weightMax && this.#next.done !== true;) {
       const { value } = this.#next;
       if (value === filteredOut) {
         weight += PASSED_OVER_WEIGHT;

@@ -137,7 +137,7 @@ export class StateReads {
     const untilMs = clock.nowMs() + jitteredWaitMs(call.options.waitMs, rng);
     const hold =
       call.options.isJoinable === true ? { sinceMs: clock.nowMs(), heldMs: 0 } : undefined;
-    for (let waiting: Waiting = { untilMs }; ; ) {
+    for (let waiting: Waiting = { untilMs }; ;) {
       const result = await this.#awaitIndex(endpoint, call, waiting, hold);
       if (!(result instanceof Unchanged)) return result;
       await this.#listsOf(call).pause(call, result, this.#options.waitOf(call));

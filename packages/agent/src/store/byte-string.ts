@@ -30,7 +30,7 @@ export function toByteString(text: string): ByteString {
 export function fromByteString(bytes: ByteString): string {
   if (!notPlain.test(bytes)) return bytes;
   let text = '';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [point, length] = decodePoint(bytes, at);
     text += String.fromCodePoint(point);
     at += length;

@@ -20,7 +20,7 @@ interface SnapshotRecord {
 
 function* recordsOf(snapshot: Uint8Array): Generator<SnapshotRecord> {
   const view = new DataView(snapshot.buffer, snapshot.byteOffset, snapshot.length);
-  for (let at = 0; at + 4 <= snapshot.length; ) {
+  for (let at = 0; at + 4 <= snapshot.length;) {
     const recordBytes = view.getUint32(at, true);
     const { number, body } = readNumbered(snapshot.subarray(at + 4, at + 4 + recordBytes));
     at += 4 + recordBytes;

@@ -87,7 +87,7 @@ export function metricMeaning(
 ): string | undefined {
   // Remove the first parts of the name one by one: the configured prefix, and perhaps the host's
   // name.
-  for (let name = fullName; ; ) {
+  for (let name = fullName; ;) {
     const meaning = meanings.get(`${kind} ${name}`);
     const at = name.indexOf('.');
     if (meaning !== undefined || at < 0) return meaning;

@@ -75,7 +75,7 @@ export class StoryRun {
     look: () => Promise<Value | false | undefined>,
   ): Promise<Value> {
     const { world, sleep } = this.federation;
-    for (const endMs = world.clock.nowMs() + WAIT_MS_MAX; world.clock.nowMs() < endMs; ) {
+    for (const endMs = world.clock.nowMs() + WAIT_MS_MAX; world.clock.nowMs() < endMs;) {
       const value = await look();
       if (value) return value;
       await sleep(500);

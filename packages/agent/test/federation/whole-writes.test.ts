@@ -10,7 +10,7 @@ const VOTERS = {
 /** Watches the keys below a prefix in dc2 until there are `last`. @returns each number seen. */
 async function keyCounts({ dc2 }: Scenario, prefix: string, last: number): Promise<number[]> {
   const counts: number[] = [];
-  for (let index = 0; counts.at(-1) !== last; ) {
+  for (let index = 0; counts.at(-1) !== last;) {
     const answer = await dc2.ask(`GET kv/${prefix}?keys&index=${index}`);
     index = Number(answer.headers['x-consul-index']);
     counts.push(answer.status === 200 ? (answer.json() as string[]).length : 0);

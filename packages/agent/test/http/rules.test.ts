@@ -551,7 +551,7 @@ describe('limits and the end', () => {
       const held = sendRequest({ ...own.endpoint, ...put, agent: false });
       const answered = once(held, 'response');
       held.flushHeaders();
-      for (let status = 200; status !== 429; ) ({ status } = await own.get('/v1/agent/self'));
+      for (let status = 200; status !== 429;) ({ status } = await own.get('/v1/agent/self'));
       held.end('x');
       expect(await answered).toMatchObject([{ statusCode: 200 }]);
     });

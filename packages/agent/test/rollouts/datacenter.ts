@@ -64,7 +64,7 @@ export class Datacenter {
   /** Yields the answer to a read, and again whenever a blocking query returns. */
   async *watch(path: string): AsyncGenerator<ApiAnswer> {
     const { federation, signal } = this.#caller;
-    for (let index = '0'; !signal.aborted; ) {
+    for (let index = '0'; !signal.aborted;) {
       const query = `${path.includes('?') ? '&' : '?'}index=${index}&wait=10m`;
       const answer = await this.request('GET', path + query).catch(() => undefined);
       if (answer === undefined || answer.status >= 500) await federation.sleep(RETRY_MS);

@@ -55,7 +55,7 @@ export class DefaultReaders {
   }
 
   async #watch(client: SimulatedAgent, key: string): Promise<never> {
-    for (let index = 0; ; ) {
+    for (let index = 0; ;) {
       const answer = await this.#read(client, `${key}?raw&index=${index}&wait=60s`);
       if (answer === undefined) await this.#machines.federation.sleep(RETRY_MS);
       else {

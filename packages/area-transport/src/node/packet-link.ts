@@ -12,12 +12,7 @@ import { PacketQueue } from '../core/packet-queue.js';
 
 /** Reasons for dropping a packet instead of sending it. */
 export type PacketDropReason =
-  | 'queue-full'
-  | 'unreachable'
-  | 'congested'
-  | 'oversize'
-  | 'no-destination'
-  | 'too-many-peers';
+  'queue-full' | 'unreachable' | 'congested' | 'oversize' | 'no-destination' | 'too-many-peers';
 
 export interface PacketLinkOptions {
   /**

@@ -50,15 +50,7 @@ const conditions = (advice: string, ...names: readonly string[]): Advice =>
 const BY_TRANSACTION = 'use a transaction for a condition';
 
 type MethodName =
-  | 'get'
-  | 'list'
-  | 'keys'
-  | 'watch'
-  | 'watchTree'
-  | 'live'
-  | 'put'
-  | 'delete'
-  | 'deleteTree';
+  'get' | 'list' | 'keys' | 'watch' | 'watchTree' | 'live' | 'put' | 'delete' | 'deleteTree';
 
 const METHODS: Readonly<Record<MethodName, Method>> = {
   get: read({}, false),

@@ -160,7 +160,7 @@ export class Lease {
   async #keepRenewing(createdAtMs: number): Promise<void> {
     const { clock } = this.#context;
     const periodMs = this.#leaseMs / RENEWALS_PER_LEASE;
-    for (let nextAtMs = createdAtMs + periodMs; ; ) {
+    for (let nextAtMs = createdAtMs + periodMs; ;) {
       await sleepUntil(clock, nextAtMs, this.signal);
       if (!this.check()) return;
       nextAtMs =

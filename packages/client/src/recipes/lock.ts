@@ -160,7 +160,7 @@ export class Contender {
   async #waitForKey(lease: Lease, signal: AbortSignal): Promise<number> {
     const { clock, logger } = this.#context;
     await this.#policy.repeat(signal, () => this.#chooseKind(lease, signal));
-    for (let refusalCount = 0; ; ) {
+    for (let refusalCount = 0; ;) {
       const pair = await this.#waitUntilFree(lease, signal);
       if (!this.#isGlobal && pair?.Session === lease.sessionId) return pair.ModifyIndex;
       try {

@@ -258,7 +258,7 @@ class Heartbeat implements Registration {
   async #beat(): Promise<void> {
     const { clock, logger } = this.#context;
     const { signal } = this.#ending;
-    for (let startedAtMs = clock.nowMs(); ; ) {
+    for (let startedAtMs = clock.nowMs(); ;) {
       const nextAtMs = Math.max(startedAtMs + this.#beatMs, clock.nowMs() + PAUSE_MS_MIN);
       await sleepUntil(clock, nextAtMs, signal);
       startedAtMs = clock.nowMs();

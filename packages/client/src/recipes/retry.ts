@@ -98,7 +98,7 @@ export async function outlastElection(
   const untilMs = clock.nowMs() + ELECTION_MS;
   // A timeout of 0 would mean none.
   const restMs = (): number => Math.max(1, untilMs - clock.nowMs());
-  for (let unansweredCount = 0; ; ) {
+  for (let unansweredCount = 0; ;) {
     try {
       return await call(restMs);
     } catch (error) {

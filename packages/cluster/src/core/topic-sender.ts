@@ -173,7 +173,7 @@ export class TopicSender implements ProtocolCore<SenderInput, SenderEffect> {
   #write(run: string, cursor: Cursor, effects: SenderEffect[]): void {
     const limit = (this.#log[cursor.next - this.#offset]?.position ?? 0) + WINDOW_BYTES;
     let first = Math.max(cursor.written ?? 0, cursor.next);
-    for (let messages = this.#textsFrom(first, limit); messages.length > 0; ) {
+    for (let messages = this.#textsFrom(first, limit); messages.length > 0;) {
       effects.push({ type: 'write', run, first, messages });
       first += messages.length;
       messages = this.#textsFrom(first, limit);
@@ -184,7 +184,7 @@ export class TopicSender implements ProtocolCore<SenderInput, SenderEffect> {
   /** The messages of one batch, which begin before the position `limit`. */
   #textsFrom(first: number, limit: number): string[] {
     const texts: string[] = [];
-    for (let bytes = 0; bytes < BATCH_BYTES; ) {
+    for (let bytes = 0; bytes < BATCH_BYTES;) {
       const message = this.#log[first + texts.length - this.#offset];
       if (message === undefined || message.position >= limit) break;
       texts.push(message.text);

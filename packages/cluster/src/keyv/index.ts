@@ -133,7 +133,7 @@ export class KeyvStore extends EventEmitter {
 
   async *iterator<Value>(): AsyncGenerator<[key: string, value: Awaited<Value>], void> {
     const prefix = this.#prefix;
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const page = await this.#map.list({ prefix, after, limit: PAGE_LENGTH, ...this.#limits });
       for (const [key, value] of page)
         yield [key.slice(prefix.length), originalOf(value) as Awaited<Value>];

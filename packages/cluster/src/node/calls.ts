@@ -158,7 +158,7 @@ export class Calls {
     const metadata = { [KEY]: key, ...given };
     const startMs = clock.nowMs();
     let mayHaveRun = false;
-    for (let leftMs = timeoutMs; ; ) {
+    for (let leftMs = timeoutMs; ;) {
       const owner = this.#parts.membership.owner(key);
       if (owner === undefined) throw closedError(mayHaveRun);
       try {

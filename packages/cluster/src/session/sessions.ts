@@ -53,7 +53,7 @@ export class Sessions {
 
   async list<Item>(convert: (id: string, session: Session) => Item): Promise<Item[]> {
     const items: Item[] = [];
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const page = await this.map.list({ after, limit: PAGE_LENGTH, ...this.#limits });
       for (const [id, stored] of page) {
         const session = livingSession(this.#renewals.applied(id, stored));

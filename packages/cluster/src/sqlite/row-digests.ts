@@ -107,7 +107,7 @@ export class RowDigests {
           ELSE ${VALUE_BYTES} + ${this.#lengthOf(column.sql)} END`,
       ),
     );
-    for (let limit = 16; ; ) {
+    for (let limit = 16; ;) {
       const query = `SELECT json_group_array(size) AS sizes FROM (SELECT ${size} AS size ${sql} LIMIT ${limit})`;
       const [row] = rowsOf<{ sizes: string }>(this.#database, query, parameters);
       const sizes = JSON.parse(row?.sizes ?? '[]') as number[];

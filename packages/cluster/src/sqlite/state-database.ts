@@ -148,7 +148,7 @@ function applySchema(database: SqliteDatabase, schema: string): void {
 function imageOf(descriptor: number, release: () => void): StateMachineSnapshot {
   const { size } = fstatSync(descriptor);
   async function* chunks(): AsyncGenerator<Uint8Array> {
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, size - at));
       const { bytesRead } = await promisify(read)(descriptor, chunk, 0, chunk.length, at);
       if (bytesRead === 0) throw new Error(`the database ends after ${at} of its ${size} bytes`);
@@ -167,7 +167,7 @@ function recordsOf(database: SqliteDatabase): MachineRecords {
   const remove = database.prepare(`DELETE FROM ${RECORDS} WHERE key = ?`);
   return {
     *entries() {
-      for (let after: string | undefined = ''; after !== undefined; ) {
+      for (let after: string | undefined = ''; after !== undefined;) {
         const rows = page.all(after) as { key: string; value: string }[];
         for (const { key, value } of rows) yield [key, value];
         after = rows.at(-1)?.key;

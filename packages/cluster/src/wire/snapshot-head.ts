@@ -56,7 +56,7 @@ export function decodeHead(line: Buffer): SnapshotHead {
 }
 
 function* recordsOf(list: Buffer): Generator<StoredRecord> {
-  for (let start = 0; start < list.length; ) {
+  for (let start = 0; start < list.length;) {
     const found = list.indexOf(BETWEEN, start + PIECE_LENGTH);
     const end = found < 0 ? list.length : found + BETWEEN.indexOf(',');
     yield* JSON.parse(`[${list.toString('utf8', start, end)}]`) as StoredRecord[];

@@ -21,7 +21,7 @@ async function fiveProcesses(seed) {
 /** Calls `request` in bursts at random limiters, and waits for all calls. */
 async function sendBursts({ sim, below }, limiters, { durationMs, pauseMs }, request) {
   const calls = [];
-  for (const endMs = sim.nowMs() + durationMs; sim.nowMs() < endMs; ) {
+  for (const endMs = sim.nowMs() + durationMs; sim.nowMs() < endMs;) {
     const limiter = limiters[below(limiters.length)];
     for (let left = below(8); left >= 0; left -= 1) calls.push(request(limiter));
     await sim.pause(below(pauseMs));

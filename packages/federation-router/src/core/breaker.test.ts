@@ -17,7 +17,7 @@ function live(
   }: { fromMs: number; untilMs: number; isAliveAt: (ms: number) => boolean },
 ): number[] {
   const askedAtMs: number[] = [];
-  for (let nowMs = fromMs; nowMs <= untilMs; ) {
+  for (let nowMs = fromMs; nowMs <= untilMs;) {
     breaker.onTick(nowMs);
     if (breaker.isDue(nowMs)) {
       askedAtMs.push(nowMs);

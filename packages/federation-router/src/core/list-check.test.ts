@@ -76,7 +76,7 @@ class Fleet {
   run(durationMs: number, network: Network = {}, input?: 'call-answered-late' | 'call-slow') {
     this.#network = network;
     const moves: Name[] = [];
-    for (const endMs = this.#nowMs + durationMs; this.#nowMs < endMs; ) {
+    for (const endMs = this.#nowMs + durationMs; this.#nowMs < endMs;) {
       this.#nowMs += STEP_MS;
       for (const server of this.#servers) {
         while (server.readAtMs < this.#nowMs) {

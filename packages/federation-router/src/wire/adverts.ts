@@ -89,7 +89,7 @@ export function decodeHeartbeat(bytes: Uint8Array): Heartbeat | MalformedAdverts
   try {
     const adverts: Advert[] = [];
     const rest: { delta?: AdvertDelta; cursor?: AdvertCursor; isReceiving?: boolean } = {};
-    for (const reader = Reader.create(bytes); reader.pos < reader.len; ) {
+    for (const reader = Reader.create(bytes); reader.pos < reader.len;) {
       const tag = reader.uint32();
       if (tag === ADVERT_TAG) adverts.push(readAdvert(reader.bytes()));
       else if (tag === DELTA_TAG) rest.delta = readDelta(reader.bytes());
@@ -114,7 +114,7 @@ function readAdvert(bytes: Uint8Array): Advert {
   const path: string[] = [];
   let costMs = 0;
   let revision: number | undefined;
-  for (const reader = Reader.create(bytes); reader.pos < reader.len; ) {
+  for (const reader = Reader.create(bytes); reader.pos < reader.len;) {
     const tag = reader.uint32();
     if (tag === PATH_TAG) path.push(reader.string());
     else if (tag === COST_TAG) costMs = reader.double();
@@ -130,7 +130,7 @@ function readDelta(bytes: Uint8Array): AdvertDelta {
   let version = 0;
   let span = 0;
   let revision: number | undefined;
-  for (const reader = Reader.create(bytes); reader.pos < reader.len; ) {
+  for (const reader = Reader.create(bytes); reader.pos < reader.len;) {
     const tag = reader.uint32();
     if (tag === EPOCH_TAG) epoch = reader.fixed32();
     else if (tag === VERSION_TAG) version = reader.uint64();

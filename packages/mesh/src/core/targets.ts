@@ -69,7 +69,7 @@ export function resolveTargets(
   };
   let own = wanted;
   // Follow the redirect of each service once: it may lead to the service itself, or in a circle.
-  for (const followed = new Set<string>(); !followed.has(own.service.toLowerCase()); ) {
+  for (const followed = new Set<string>(); !followed.has(own.service.toLowerCase());) {
     followed.add(own.service.toLowerCase());
     const next = entryOf(own.service)?.Redirect;
     if (!next) break;

@@ -7,8 +7,7 @@ import { type PlanRead, PlanWatch } from './plan-watch.js';
 
 /** The way to the agent, which carries the token, and a clock, randomness and a logger. */
 export type PlanFollowerOptions =
-  | FollowWorld
-  | (Omit<FollowWorld, 'api'> & { readonly transport: Transport });
+  FollowWorld | (Omit<FollowWorld, 'api'> & { readonly transport: Transport });
 
 /** A plan to keep current. */
 export interface FollowOptions<Input, Plan> {

@@ -49,7 +49,7 @@ test('a hello that has not arrived whole is incomplete, wherever it is cut', () 
 test('a reader that waits for the missing bytes misses no hello, and seldom reads it again', () => {
   for (const bytes of [hello, inRecords(1), inRecords(7)]) {
     let readCount = 0;
-    for (let end = 0, read = readClientHello(Buffer.alloc(0)); read.type === 'incomplete'; ) {
+    for (let end = 0, read = readClientHello(Buffer.alloc(0)); read.type === 'incomplete';) {
       end += read.missingBytes;
       expect(end).toBeLessThanOrEqual(bytes.length);
       read = readClientHello(bytes.subarray(0, end));

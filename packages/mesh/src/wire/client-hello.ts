@@ -38,7 +38,7 @@ function handshakeMessage(bytes: Buffer, start: number): Buffer | number | undef
   const parts: Buffer[] = [];
   let length = 0;
   let wanted: number | undefined;
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     if (bytes.length > at && bytes[at] !== HANDSHAKE) return undefined;
     const from = at + RECORD_HEADER_BYTES;
     if (bytes.length < from) return wanted === undefined ? 1 : wanted - length;

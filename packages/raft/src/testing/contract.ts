@@ -7,8 +7,7 @@ const TIMEOUT_MS = 4_000;
  * for example by `context.skip(outcome.reason)`.
  */
 export type ContractOutcome =
-  | { readonly type: 'holds' }
-  | { readonly type: 'not-applicable'; readonly reason: string };
+  { readonly type: 'holds' } | { readonly type: 'not-applicable'; readonly reason: string };
 
 /** Options of {@link ContractCase.run}. */
 export interface ContractRunOptions {

@@ -78,7 +78,7 @@ class Shrinking {
   async run(): Promise<ShrunkScript> {
     this.#endEarly();
     this.#triesMax = this.#options.triesMax - roundingTries;
-    for (let before = ''; before !== this.#size; ) {
+    for (let before = ''; before !== this.#size;) {
       before = this.#size;
       this.#calmDown();
       this.#dismissServers();

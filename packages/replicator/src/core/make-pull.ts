@@ -80,7 +80,7 @@ function queryFor(index: ItemIndex, { progress, isDoubtful }: PullStep): PullQue
   }
   const { todo, after } = progress;
   const buckets: number[] = [];
-  for (let keyCount = 0; keyCount < KEYS_PER_PULL && buckets.length < BUCKETS_PER_PULL; ) {
+  for (let keyCount = 0; keyCount < KEYS_PER_PULL && buckets.length < BUCKETS_PER_PULL;) {
     const bucket = todo[buckets.length];
     if (bucket === undefined) break;
     keyCount += index.liveKeys(bucket).length;

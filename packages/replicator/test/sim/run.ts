@@ -128,7 +128,7 @@ export function shrink(
 ): readonly Operation[] {
   let kept = operations;
   for (let size = kept.length >> 1; size >= 1; size >>= 1) {
-    for (let start = 0; start < kept.length; ) {
+    for (let start = 0; start < kept.length;) {
       const less = [...kept.slice(0, start), ...kept.slice(start + size)];
       if (play(seed, less, { parts }).violation === undefined) start += size;
       else kept = less;

@@ -210,7 +210,7 @@ export class World {
   }
 
   #commitAll(): void {
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       isBusy = false;
       for (const datacenter of this.datacenters) {
         if (datacenter.queue.length === 0) continue;

@@ -81,13 +81,7 @@ export interface GoAwayFrame {
 
 /** A frame of protocol `rpc` after the hello. */
 export type Frame =
-  | RequestFrame
-  | ResponseFrame
-  | CancelFrame
-  | CreditFrame
-  | PingFrame
-  | PongFrame
-  | GoAwayFrame;
+  RequestFrame | ResponseFrame | CancelFrame | CreditFrame | PingFrame | PongFrame | GoAwayFrame;
 
 /** The cost of an answer in addition to its bytes, so that empty answers are limited too. */
 export const ANSWER_OVERHEAD_BYTES = 64;
@@ -102,7 +96,4 @@ export function answerCostBytes(body: Uint8Array): number {
 
 /** Codes of errors that the protocol itself raises; other codes belong to methods. */
 export type ProtocolErrorCode =
-  | 'UNKNOWN_METHOD'
-  | 'TOO_MANY_CALLS'
-  | 'FRAME_TOO_LARGE'
-  | 'INTERNAL';
+  'UNKNOWN_METHOD' | 'TOO_MANY_CALLS' | 'FRAME_TOO_LARGE' | 'INTERNAL';

@@ -1,11 +1,6 @@
 /** The protocols of the server port. Hosts may add names of their own. */
 export type ProtocolName =
-  | 'rpc'
-  | 'raft'
-  | 'raft-snapshot'
-  | 'gossip-packet'
-  | 'gossip-stream'
-  | (string & {});
+  'rpc' | 'raft' | 'raft-snapshot' | 'gossip-packet' | 'gossip-stream' | (string & {});
 
 /** The newest and the oldest version of the port's own messages that this release supports. */
 export const PROTOCOL_VERSION_MAX = 1;
@@ -38,8 +33,7 @@ export interface Hello extends PeerIdentity {
 
 /** The answer to a hello: the identity of the listener, or the reason for its refusal. */
 export type HelloAck =
-  | (PeerIdentity & { readonly type: 'accepted'; readonly version: number })
-  | HelloRefusal;
+  (PeerIdentity & { readonly type: 'accepted'; readonly version: number }) | HelloRefusal;
 
 export interface HelloRefusal {
   readonly type: 'refused';

@@ -231,7 +231,7 @@ function apply(connection: Connection, step: Command): void {
 
 /** Finishes everything under way without letting time pass. */
 function settleAll(connection: Connection): void {
-  for (let isBusy = true; isBusy; ) {
+  for (let isBusy = true; isBusy;) {
     isBusy = connection.deliver('answerer') || connection.deliver('caller');
     for (const [id, call] of [...connection.running]) {
       isBusy = true;

@@ -46,7 +46,7 @@ function readTable(path: string): string {
   try {
     file = openSync(path, 'r');
     const bytes = Buffer.allocUnsafe(TABLE_BYTES_MAX);
-    for (let length = 0; length < bytes.length; ) {
+    for (let length = 0; length < bytes.length;) {
       const count = readSync(file, bytes, length, bytes.length - length, null);
       if (count === 0) return bytes.toString('utf8', 0, length);
       length += count;

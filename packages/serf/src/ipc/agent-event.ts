@@ -3,9 +3,7 @@ import type { IncomingQuery } from '../incoming-query.js';
 
 /** The events for an agent's streams and scripts. */
 export type AgentEvent =
-  | MemberEvent
-  | UserEvent
-  | { readonly type: 'query'; readonly query: IncomingQuery };
+  MemberEvent | UserEvent | { readonly type: 'query'; readonly query: IncomingQuery };
 
 /** The name of an event's kind in filters, scripts and streams. */
 export function kindOf(event: AgentEvent): string {

@@ -56,7 +56,7 @@ function serve(input: Uint8Array): readonly string[] {
   };
   connection.receive(GREETING);
   settle();
-  for (let offset = 0; offset < input.length; ) {
+  for (let offset = 0; offset < input.length;) {
     const length = 1 + ((input[offset] ?? 0) % 61);
     connection.receive(input.subarray(offset, offset + length));
     settle();

@@ -18,10 +18,7 @@ import type { DeploymentFault } from './deployment-fault.js';
  * them at once, and `rolling-deployment` one after the other.
  */
 export type DeploymentFaultType =
-  | DeploymentFault['type']
-  | 'move-all'
-  | 'rolling-deployment'
-  | FaultType;
+  DeploymentFault['type'] | 'move-all' | 'rolling-deployment' | FaultType;
 
 export interface DeploymentPlanOptions {
   /** The members of the cluster under test; at least one. */

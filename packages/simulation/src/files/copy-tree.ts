@@ -26,7 +26,7 @@ export function patchCopyTree(patches: Patches): void {
     ({ files, real }, from: string, to: string, options: Options) => {
       const copyOne = (...paths: string[]): unknown => real(...paths, options);
       const steps = copyTree({ files, options, copyOne }, pathText(from), pathText(to));
-      for (let step = steps.next(); !step.done; ) step = steps.next(step.value);
+      for (let step = steps.next(); !step.done;) step = steps.next(step.value);
     },
   );
   withFiles(
@@ -53,7 +53,7 @@ export function patchCopyTree(patches: Patches): void {
 
 async function copyLater(copy: Copy, from: fs.PathLike, to: fs.PathLike): Promise<void> {
   const steps = copyTree(copy, pathText(from), pathText(to));
-  for (let step = steps.next(); !step.done; ) step = steps.next(await step.value);
+  for (let step = steps.next(); !step.done;) step = steps.next(await step.value);
 }
 
 /** Yields each value that may be a promise, and takes its result. */

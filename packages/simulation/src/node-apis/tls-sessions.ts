@@ -64,7 +64,7 @@ function keyOf(session: Uint8Array): string {
 
 function lifetimeMsOf(session: Buffer): number {
   let seconds = Infinity;
-  for (let at = contentOf(session, 0).start; at < session.length; ) {
+  for (let at = contentOf(session, 0).start; at < session.length;) {
     const field = contentOf(session, at);
     if (LIFETIME_TAGS.includes(session.readUint8(at))) {
       const { start, end } = contentOf(session, field.start);

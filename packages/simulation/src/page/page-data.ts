@@ -2,15 +2,7 @@ import type { BandKind } from '../explain/timeline.js';
 
 /** The kinds of events that a reader can hide. */
 export type RowKind =
-  | 'call'
-  | 'message'
-  | 'heartbeat'
-  | 'connection'
-  | 'output'
-  | 'file'
-  | 'fault'
-  | 'note'
-  | 'end';
+  'call' | 'message' | 'heartbeat' | 'connection' | 'output' | 'file' | 'fault' | 'note' | 'end';
 export type Tone = 'plain' | 'quiet' | 'good' | 'warning' | 'bad';
 
 /** An event. Its lane is -1 if it belongs to no node. */

@@ -43,9 +43,7 @@ export interface EsModuleFile {
 }
 
 export type CompiledFile =
-  | CommonJsFile
-  | EsModuleFile
-  | { readonly format: 'json'; readonly source: string };
+  CommonJsFile | EsModuleFile | { readonly format: 'json'; readonly source: string };
 
 interface Source {
   readonly code: string;

@@ -121,7 +121,7 @@ class Run {
     const { durationMs } = this.#description;
     const sampleMs = Math.max(SAMPLE_MS_MIN, durationMs / SAMPLE_COUNT);
     let progressAtMs = 0;
-    for (let atMs = 0; atMs < durationMs; ) {
+    for (let atMs = 0; atMs < durationMs;) {
       atMs = Math.min(durationMs, atMs + sampleMs);
       await this.#world.runAsync(atMs);
       const sample = this.#views.sample(atMs);

@@ -26,13 +26,7 @@ export type SwimRejectReason =
 
 /** The reason why a command failed. */
 export type SwimFailureReason =
-  | 'not-started'
-  | 'left'
-  | 'timeout'
-  | 'refused'
-  | 'unreachable'
-  | 'rejected'
-  | 'too-large';
+  'not-started' | 'left' | 'timeout' | 'refused' | 'unreachable' | 'rejected' | 'too-large';
 
 /** A peer that could not be joined, with the reason. */
 export interface JoinFailure {

@@ -128,8 +128,4 @@ export interface StreamErrorMessage {
 
 /** All messages of streams. Each side sends at most one. */
 export type StreamMessage =
-  | PushPullMessage
-  | PingMessage
-  | AckMessage
-  | UserMessage
-  | StreamErrorMessage;
+  PushPullMessage | PingMessage | AckMessage | UserMessage | StreamErrorMessage;

@@ -31,8 +31,7 @@ export interface LabelExpectation {
  * the label may still arrive.
  */
 export type LabelCheck =
-  | number
-  | Extract<RejectReason, 'truncated' | 'malformed' | 'label-mismatch'>;
+  number | Extract<RejectReason, 'truncated' | 'malformed' | 'label-mismatch'>;
 
 /**
  * Checks the label at the start of `bytes`, which must not be empty.

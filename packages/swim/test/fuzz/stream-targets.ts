@@ -44,7 +44,7 @@ function read(codec: SwimCodec, side: StreamSide, input: Uint8Array): () => stri
   const decoder = codec.createStreamDecoder(side);
   let piecewise = decoder.push(new Uint8Array(0));
   // Pieces of all lengths, derived from the input itself, so that an input always gives the same pieces.
-  for (let offset = 0; offset < input.length && piecewise.type === 'incomplete'; ) {
+  for (let offset = 0; offset < input.length && piecewise.type === 'incomplete';) {
     const length = 1 + ((input[offset] ?? 0) % 61);
     piecewise = decoder.push(input.subarray(offset, offset + length));
     offset += length;

@@ -18,7 +18,7 @@ export async function readAhead(
   if (answer.isInMemory || metadata.isInParts === true) return answer;
   const rest = answer.messages();
   const first: Uint8Array[] = [];
-  for (let bytes = 0; bytes * DECODED_SIZE_FACTOR <= heldBytesMax; ) {
+  for (let bytes = 0; bytes * DECODED_SIZE_FACTOR <= heldBytesMax;) {
     const next = await rest.next();
     if (next.done === true)
       return Answer.ofEnvelope(endpoint, { body: concatenate(first, bytes), ...metadata }, turns);

@@ -103,7 +103,7 @@ function placeOf(position: ByteString, { former: { parts }, positionOf }: EditOp
 /** A binary search: the test must hold for the first items, and for no others. */
 function countWhile<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
   let low = 0;
-  for (let high = items.length; low < high; ) {
+  for (let high = items.length; low < high;) {
     const middle = (low + high) >> 1;
     if (test(items[middle] as Item)) low = middle + 1;
     else high = middle;

@@ -89,7 +89,7 @@ class TestStream implements ByteStream {
   }
   answers(): number[] {
     const ids: number[] = [];
-    for (let at = 0; at < this.written.length; ) {
+    for (let at = 0; at < this.written.length;) {
       const end = at + 2 + this.written.readUInt16BE(at);
       ids.push(streamDecode(this.written.subarray(at, end)).id ?? -1);
       at = end;

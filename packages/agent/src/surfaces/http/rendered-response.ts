@@ -90,7 +90,7 @@ export async function render(
     return await wholeOf(isSentAsText(rest, options) ? rest : Buffer.from(rest), whole);
   }
   const start: string[] = [];
-  for (let length = 0; mayGather(length); ) {
+  for (let length = 0; mayGather(length);) {
     const next = await rest.next();
     if (next.done === true) return await wholeOf(bytesOf(start), whole);
     start.push(next.value);

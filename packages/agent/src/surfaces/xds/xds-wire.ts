@@ -107,7 +107,7 @@ function requestOf(bytes: Buffer): DiscoveryRequest {
 /** The texts, bytes and nested messages of a message, by the number of their field. */
 export function fieldsIn(bytes: Buffer = Buffer.alloc(0)): Record<number, Buffer[] | undefined> {
   const fields: Record<number, Buffer[]> = {};
-  for (const reader = Reader.create(bytes); reader.pos < reader.len; ) {
+  for (const reader = Reader.create(bytes); reader.pos < reader.len;) {
     const tag = reader.uint32();
     if ((tag & 7) === WITH_LENGTH) {
       const values = fields[tag >>> 3] ?? [];

@@ -4,13 +4,7 @@ import { type App, type Fleet, isProbed, type Kind, NOTICE_MS } from './fleet.js
 import { PROMISES } from './promises.js';
 
 export type Fault =
-  | 'crash'
-  | 'cut leader'
-  | 'cut follower'
-  | 'blind'
-  | 'pause'
-  | 'balancer'
-  | 'restore';
+  'crash' | 'cut leader' | 'cut follower' | 'blind' | 'pause' | 'balancer' | 'restore';
 export type Event = 'join' | 'leave' | 'die' | 'reuse';
 
 /** The first instances always live, since the hold of an outage needs three. */

@@ -176,7 +176,7 @@ export class Stage extends StoryRun {
   async tempt(outsider: SimulatedAgent, durationMs: number): Promise<void> {
     const { world, sleep } = this.federation;
     const { datacenter, others } = this;
-    for (const endMs = world.clock.nowMs() + durationMs; world.clock.nowMs() < endMs; ) {
+    for (const endMs = world.clock.nowMs() + durationMs; world.clock.nowMs() < endMs;) {
       this.#serial += 1;
       const key = `${outsider.name}/${this.#serial}`;
       await Promise.all([

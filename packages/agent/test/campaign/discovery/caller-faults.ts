@@ -55,7 +55,7 @@ async function withFault(
   const { nowMs } = fleet.context;
   await register(fleet, node, ADDRESS);
   const repair = await inflict();
-  for (const untilMs = nowMs() + durationMs; nowMs() < untilMs; ) await compare(fleet, node);
+  for (const untilMs = nowMs() + durationMs; nowMs() < untilMs;) await compare(fleet, node);
   await repair();
   for (let count = 0; count < 3; count += 1) await compare(fleet, node);
 }

@@ -40,8 +40,7 @@ export interface Fact extends Span {
 }
 
 export type Expectation =
-  | { readonly isListed: boolean; readonly promise: string }
-  | { readonly excuse: string };
+  { readonly isListed: boolean; readonly promise: string } | { readonly excuse: string };
 
 const CHANGING = 'the instance changed within the bound';
 

@@ -145,7 +145,7 @@ export class Callers {
     const name = `${isBlocking ? 'watch' : 'reads'} of ${path} at ${client.agent.name}`;
     const { calls, served } = this.#begin(READS, name);
     const outdatedAtMs = this.#outdatedAtMs;
-    for (let index = '0'; !this.#ending.signal.aborted; ) {
+    for (let index = '0'; !this.#ending.signal.aborted;) {
       const call = await client.get(isBlocking ? `${path}&index=${index}` : path, this.#until);
       calls.push(call);
       index = String(call.headers['x-consul-index'] ?? index);

@@ -161,7 +161,7 @@ export class Steps {
   /** The shops write, and somebody tries to write to a copy. */
   async writeFor(durationMs: number): Promise<void> {
     const shops = this.#shops;
-    for (const endMs = shops.nowMs + durationMs; shops.nowMs < endMs; ) {
+    for (const endMs = shops.nowMs + durationMs; shops.nowMs < endMs;) {
       const shop = this.#oneOf(...SHOPS);
       await shops.write(
         shop,

@@ -215,7 +215,7 @@ class RemoteRun extends StoryRun {
   async #watch(): Promise<void> {
     const agent = this.#agentHere();
     const mode = chooser(this.#rng)('', '&stale');
-    for (let index = '0'; !this.#isOver; ) {
+    for (let index = '0'; !this.#isOver;) {
       const path = `/v1/kv/key?raw&dc=${this.#story.source}&wait=4s&index=${index}${mode}`;
       const startMs = this.nowMs;
       const answer = await agent.request('GET', path).catch(() => undefined);

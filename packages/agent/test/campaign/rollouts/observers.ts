@@ -47,7 +47,7 @@ export class Observers {
     onAnswer: (call: Call) => void,
   ): Promise<void> {
     let client = this.#context.client('rollout observer', datacenter);
-    for (let index = 0; !this.#isStopped; ) {
+    for (let index = 0; !this.#isStopped;) {
       const query = `consistent&index=${index}&wait=${waitMs}ms`;
       const call = await client.get(path + query, { timeoutMs: waitMs + ANSWER_MS });
       if (isRead(call)) {

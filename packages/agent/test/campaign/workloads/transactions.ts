@@ -85,7 +85,7 @@ async function readIn(
     KV: { Verb: 'get-tree', Key: PREFIX + side },
   }));
   let client = context.client('auditor', datacenter);
-  for (let index = 0; !isEnded(); ) {
+  for (let index = 0; !isEnded();) {
     const change = await client.get(`/v1/kv/${PREFIX}?keys&stale&index=${index}&wait=2s`);
     if (!isRead(change)) {
       await context.sleep(200);

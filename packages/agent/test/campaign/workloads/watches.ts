@@ -71,7 +71,7 @@ class Watcher implements Watch {
 
   /** Runs until the world ends. */
   async follow(): Promise<never> {
-    for (let index = 0; ; ) {
+    for (let index = 0; ;) {
       const path = `${this.#path}&index=${index}&wait=${WAIT_MS}ms`;
       this.#waiting = { sinceMs: this.#context.nowMs(), abort: new AbortController() };
       const { signal } = this.#waiting.abort;

@@ -50,7 +50,7 @@ export class SnapshotSource {
     const server = this.#server;
     const read = (): Promise<void> =>
       this.#source.read({ timeoutMs: waitMs, signal: end.abortSignal });
-    for (const endMs = host.clock.nowMs() + waitMs; host.clock.nowMs() < endMs; ) {
+    for (const endMs = host.clock.nowMs() + waitMs; host.clock.nowMs() < endMs;) {
       await read();
       await this.#source.prepare({ timeoutMs: waitMs, signal: end.abortSignal });
       const repairCount = this.#source.repairCount();

@@ -96,7 +96,7 @@ export class ClientReads {
   /** All maps and queues that hold data. The limits count for each step. */
   async parts(options: WaitOptions): Promise<Part[]> {
     const parts: Part[] = [];
-    for (let from: string | undefined = ''; from !== undefined; ) {
+    for (let from: string | undefined = ''; from !== undefined;) {
       const deadline = new Deadline(this.#clock, options);
       const answer: PartsAnswer = await this.#call(PARTS_METHOD, { from }, from.length, deadline);
       parts.push(...answer.parts);

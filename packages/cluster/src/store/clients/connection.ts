@@ -141,7 +141,7 @@ export class Connection {
 
   async #repeat<Answer extends Progress>(call: Call): Promise<Answer | undefined> {
     const { method, end, effect = { isInFlight: false, isUnknown: false } } = call;
-    for (let timeoutMs = ATTEMPT_MS; !end.aborted; ) {
+    for (let timeoutMs = ATTEMPT_MS; !end.aborted;) {
       const link = this.#link.current ?? (await this.#link.get(end));
       if (link === undefined || end.aborted) break;
       const body = Buffer.from(call.body(this.hello ?? link.hello));

@@ -54,7 +54,7 @@ export class FetchedVersion {
     const queries = [...wanted].filter((query) => !this.has(query));
     let rows: Row[] = [];
     let first: Page | undefined;
-    for (let next = 0; next < queries.length; ) {
+    for (let next = 0; next < queries.length;) {
       const at = this.#held;
       const answer = await this.#reads.request(queries, next, { holds: true, at }, this.#deadline);
       if (at !== undefined && !answer.isSame) return false;

@@ -47,7 +47,7 @@ export class PolledLocks {
     const head = { prefix: TABLES.locks + lock, after: '', limit: 1 };
     let holder: string | undefined;
     this.#lines.set(lock, line);
-    for (let pauseMs = POLL_MS_MIN; line.waiters.size > 0; ) {
+    for (let pauseMs = POLL_MS_MIN; line.waiters.size > 0;) {
       const former = holder;
       line.news = new Cancellation();
       // The lease ends the wait if no member answers.

@@ -51,8 +51,7 @@ export type Success<Field extends keyof OutcomeFields> = Field extends unknown
   : never;
 
 export type Outcome<Field extends keyof OutcomeFields = keyof OutcomeFields> =
-  | Success<Field>
-  | Refusal;
+  Success<Field> | Refusal;
 
 export const DONE: Success<'isDone'> = { isDone: true };
 export const NOT_DONE: Success<'isDone'> = { isDone: false };

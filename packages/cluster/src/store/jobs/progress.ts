@@ -34,7 +34,7 @@ export class Progress {
   async #send(): Promise<void> {
     const access = this.#access;
     this.#isSending = true;
-    for (let sent: string | undefined; sent !== this.text && this.#isRunning(); ) {
+    for (let sent: string | undefined; sent !== this.text && this.#isRunning();) {
       const pause = sleep(access.host.clock, INTERVAL_MS);
       try {
         await access.awaitVersion2(access.deadline({}), 'the progress of a job');

@@ -48,7 +48,7 @@ async function cutFromVoters({ sim, sites, checks, rng }) {
 async function flapLink({ sim, sites, rng }) {
   const followsLeader = pick(rng, [false, true]);
   let ends = [];
-  for (const endMs = sim.nowMs() + 70_000; sim.nowMs() < endMs; ) {
+  for (const endMs = sim.nowMs() + 70_000; sim.nowMs() < endMs;) {
     const { leader = ends[0] } = sites.group() ?? {};
     const others = sim.names.filter((name) => name !== leader);
     if (ends.length === 0 || followsLeader) ends = [leader, pick(rng, others)];

@@ -88,7 +88,7 @@ async function scanSegment(
   let end = start;
   let frameCount = 0;
   let checksum = replay.checksum;
-  for (let pauseAt = TURN_BYTES; ; ) {
+  for (let pauseAt = TURN_BYTES; ;) {
     if (end >= pauseAt) {
       // A call of the disk ends this turn of the event loop, also on a simulated machine.
       await segment.file.size();

@@ -110,7 +110,7 @@ export class PieceSender {
   /** The frames for one write. Empty if nothing may leave. */
   next(nowMs: number, wallMs: number): readonly WireFrame[] {
     const frames: WireFrame[] = [];
-    for (let roomBytes = Infinity; roomBytes > 0 && !this.isEmpty; ) {
+    for (let roomBytes = Infinity; roomBytes > 0 && !this.isEmpty;) {
       const allowedBytes = this.#window.allowance(nowMs, wallMs);
       if (allowedBytes === 0) break;
       roomBytes = Math.min(roomBytes, this.#window.writeBytesMax);

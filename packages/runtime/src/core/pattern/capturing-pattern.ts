@@ -55,7 +55,7 @@ function firstMatch(steps: readonly Step[], text: string): readonly string[] | u
   let threads: readonly Thread[] = [];
   let best: { readonly notes: Note | undefined; readonly end: number } | undefined;
   let before: number | undefined;
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     // Start a new thread here only while there is no match yet: a match that begins earlier always
     // wins.
     if (best === undefined)

@@ -54,7 +54,7 @@ function hasMatch(steps: readonly Step[], text: string, isWhole: boolean): boole
   const reachedAt = new Int32Array(steps.length).fill(-1);
   let pending: number[] = [];
   let before: number | undefined;
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     if (at === 0 || !isWhole) pending.push(0);
     if (pending.length === 0) return false;
     const after = text.codePointAt(at);

@@ -121,7 +121,7 @@ export class GlobalKey {
 
   async #keepRenewing(): Promise<void> {
     const { host, signal } = this.#world;
-    for (let pauseMs = RENEWAL_MS; ; ) {
+    for (let pauseMs = RENEWAL_MS; ;) {
       await host.pause(pauseMs, signal);
       if (signal.aborted) return;
       const renewal = await this.#send({ renew: this.#holder }).catch(() => undefined);

@@ -51,7 +51,7 @@ export async function leavePlace(
   { key, keys, session }: MutexOptions,
   limit: number,
 ): Promise<void> {
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const shared = (await keys.read(key)).pairs[0];
     const record = readRecord(shared, limit);
     if (shared === undefined || !record.holders.includes(session.id)) break;

@@ -14,12 +14,7 @@ import {
 
 /** The addresses under which a Service is registered. `external` and `internal` are those of Nodes. */
 export type AddressKind =
-  | 'pods'
-  | 'external'
-  | 'internal'
-  | 'balancer'
-  | 'external-ips'
-  | 'external-name';
+  'pods' | 'external' | 'internal' | 'balancer' | 'external-ips' | 'external-name';
 
 /** An address at which callers reach a Service. */
 export interface Target {

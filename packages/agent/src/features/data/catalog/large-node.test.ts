@@ -72,7 +72,7 @@ test.each<[string, Command]>([
   const countChanges = (): number => changes.reduce((sum, { mock }) => sum + mock.calls.length, 0);
   const steps = applyCommandInSteps(log.state, encodeCommand(command), COUNT + 1);
   const counts: number[] = [];
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const before = countChanges();
     isDone = steps.next().done === true;
     counts.push(countChanges() - before);

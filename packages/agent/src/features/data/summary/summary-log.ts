@@ -105,7 +105,7 @@ export class SummaryLog {
 
   #firstBehind(place: Position): number {
     let low = 0;
-    for (let high = this.#changes.length; low < high; ) {
+    for (let high = this.#changes.length; low < high;) {
       const middle = (low + high) >> 1;
       if (isBehind(this.#changes[middle] as Position, place)) high = middle;
       else low = middle + 1;

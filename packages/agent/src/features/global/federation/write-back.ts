@@ -79,7 +79,7 @@ export function planWriteBack(
 /** Leaves out the writes that would duplicate a name. Such an item keeps its old name, in turn. */
 function withoutDuplicates(state: State, all: readonly WriteBackStep[]): readonly WriteBackStep[] {
   const transaction = new StateTransaction(state, Number.MAX_SAFE_INTEGER - 1);
-  for (let steps = all; ; ) {
+  for (let steps = all; ;) {
     const operations = steps.flatMap(({ operation }) => operation ?? []);
     const duplicates = new Set(
       globalKindsOf(state).flatMap((kind) => [

@@ -34,5 +34,4 @@ export type NamesInput =
   | { readonly type: 'free'; readonly datacenter: string };
 
 export type NamesEffect =
-  | Probe
-  | { readonly type: 'changed'; readonly before: NameRecord; readonly record: NameRecord };
+  Probe | { readonly type: 'changed'; readonly before: NameRecord; readonly record: NameRecord };

@@ -64,12 +64,7 @@ export interface NameRecord {
  * - `rejected`: an operator has chosen another cluster.
  */
 export type ClusterStatus =
-  | 'admitted'
-  | 'checking'
-  | 'duplicate'
-  | 'replaced'
-  | 'disputed'
-  | 'rejected';
+  'admitted' | 'checking' | 'duplicate' | 'replaced' | 'disputed' | 'rejected';
 
 export const NAME_COUNT_MAX = 4096;
 export const CLUSTER_COUNT_MAX = 16;

@@ -58,7 +58,7 @@ function headerOf(name: string, sizeBytes: number): Uint8Array {
 export function readTar(bytes: Uint8Array): readonly TarFile[] {
   const archive = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const files: TarFile[] = [];
-  for (let at = 0; at + BLOCK_BYTES <= archive.length; ) {
+  for (let at = 0; at + BLOCK_BYTES <= archive.length;) {
     const header = archive.subarray(at, at + BLOCK_BYTES);
     if (header.every((byte) => byte === 0)) return files;
     const size = header.toString('latin1', 124, 136).replace(/[\0 ]+$/, '');

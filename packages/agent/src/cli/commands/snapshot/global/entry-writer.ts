@@ -46,7 +46,7 @@ export class EntryWriter {
    * entry may need another one, such as a splitter the subsets of a resolver.
    */
   async write(entries: readonly SavedEntry[]): Promise<void> {
-    for (let open = entries; open.length > 0 && this.failure === undefined; ) {
+    for (let open = entries; open.length > 0 && this.failure === undefined;) {
       const batches = batchesOf(open).values();
       const work = async (): Promise<void> => {
         for (const batch of batches) if (this.failure === undefined) await this.#writeBatch(batch);

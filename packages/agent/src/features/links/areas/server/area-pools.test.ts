@@ -133,7 +133,7 @@ function area(id: string, retryJoin: readonly string[] = []): Area {
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 async function advance({ clock }: Rig, byMs: number): Promise<void> {
-  for (const endMs = clock.nowMs() + byMs; clock.nowMs() < endMs; ) {
+  for (const endMs = clock.nowMs() + byMs; clock.nowMs() < endMs;) {
     clock.advanceBy(100);
     await settled();
   }

@@ -155,7 +155,7 @@ export class FarCalls {
     const { relays, toServers, exitRefusal } = this.#options;
     const failed: FailedRoute[] = [];
     const tried = new Set<string>();
-    for (let relay: Relay | undefined; ; ) {
+    for (let relay: Relay | undefined; ;) {
       const next = relay?.datacenter ?? datacenter;
       const hasRoute = relay?.hasRoute;
       tried.add(next);

@@ -31,8 +31,7 @@ export interface MissingKey {
 }
 
 export type MissingKeyStep =
-  | { readonly type: 'wait' }
-  | { readonly type: 'replace' | 'warn'; readonly reason: string };
+  { readonly type: 'wait' } | { readonly type: 'replace' | 'warn'; readonly reason: string };
 
 /**
  * Decides what the primary does about a missing key. It replaces a generated root if the key is

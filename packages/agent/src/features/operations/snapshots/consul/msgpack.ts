@@ -4,13 +4,7 @@ import { Buffer } from 'node:buffer';
  * A value in msgpack. Consul's files do not distinguish text from bytes, so both are read as bytes.
  */
 export type Packed =
-  | null
-  | boolean
-  | number
-  | bigint
-  | Uint8Array
-  | readonly Packed[]
-  | ReadonlyMap<string, Packed>;
+  null | boolean | number | bigint | Uint8Array | readonly Packed[] | ReadonlyMap<string, Packed>;
 
 /**
  * Maximum depth of nested values. Consul writes no deeper ones, so a file that has them is damaged.
