@@ -28,7 +28,6 @@ test('a client reaches a member', async () => {
 });
 `;
 
-/** The sandbox of Jest 29 lacks `Symbol.asyncDispose`, unless Node is 24 or newer. */
 export async function runJest(project) {
   project.write('cluster.test.cjs', TEST);
   const cases = [
