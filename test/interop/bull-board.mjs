@@ -45,10 +45,9 @@ async function visit(page, url, mails) {
       page.getByRole('button', { name: 'Confirm' }).click(),
     ]);
   };
-  // Bull Board's icons have no names. The queue's menu comes first, and then the first job's retry.
-  const icons = page.getByRole('main').getByRole('button', { name: /^$/ });
+  const button = (name) => page.getByRole('button', { name, exact: true });
   const choose = async (name) => {
-    await icons.first().click();
+    await button('Queue actions').click();
     await confirm(page.getByRole('menuitem', { name }));
   };
   await step('it lists queues and failed jobs', async () => {
@@ -64,7 +63,7 @@ async function visit(page, url, mails) {
     assert((await mails.status()).isPaused);
   });
   await step('it retries a job, which waits', async () => {
-    await confirm(icons.nth(1));
+    await confirm(button('Retry'));
     await page.getByRole('link', { name: /waiting\s*1/i }).waitFor();
     assert.equal((await mails.get(9)).state, 'waiting');
   });

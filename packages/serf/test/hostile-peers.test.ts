@@ -21,7 +21,9 @@ describe('a peer that sends a Lamport time far in the future', () => {
     bench.run(1_000);
     const sent = bench.takeSent().map(({ message }) => message);
     expect(sent).toContainEqual({ type: 'join', node: 'm0', time: FAR_TIME + 1 });
-    expect(sent).toContainEqual(saidEvent({ name: 'on', time: FAR_TIME + 1 }));
+    expect(sent).toContainEqual(
+      saidEvent({ name: 'on', time: FAR_TIME + 1, payload: Buffer.alloc(0) }),
+    );
 
     const peer = benchWith('m0', 'm2');
     peer.hear('m1', saidEvent({ time: FAR_TIME }));
