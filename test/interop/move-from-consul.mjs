@@ -47,7 +47,8 @@ async function registrations(machine) {
     for (const { ID, CreateIndex } of Object.values(Services))
       lines.push(`${Node}/${ID} ${CreateIndex}`);
   }
-  return lines.filter((line) => !line.includes('/consul ')).sort();
+  // The servers register these themselves, the second one once they have bootstrapped a federation.
+  return lines.filter((line) => !/\/(consul|konsul-global-data) /.test(line)).sort();
 }
 
 /** Starts Consul and its applications. @returns the facts that must survive the move. */
