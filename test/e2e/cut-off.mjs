@@ -153,6 +153,8 @@ async function run(directory, cutMs) {
   assert.equal((await primary.http('/v1/kv/global/0?raw')).text, 'from dc2');
   for (const { name, hasFailed } of datacenters.agents)
     assert(!hasFailed, `${name} ended by itself`);
+  // A running agent would write into the directory while it is removed.
+  await Promise.all(datacenters.agents.map((agent) => agent.stop('SIGKILL')));
 }
 
 if (isInOwnNetwork()) {

@@ -73,10 +73,13 @@ await playInOwnNetwork('duplicate', { rounds: 1 }, async (fleet) => {
   await dc2.startServers();
   await expectHolder(fleet, dc2.server, copies);
   for (const caller of [dc1.server, dc2.server, copy]) {
-    const { stdout } = await caller.run('explain dc2');
-    if (caller !== dc2.server) console.log(stdout);
-    for (const { agent } of [dc2.server, copy])
-      assert.ok(stdout.includes(`${agent.host}:8300`), stdout);
+    // A leader that was just elected has not collected the conditions yet.
+    await eventually(`${caller.agent.name} names both clusters`, async () => {
+      const { stdout } = await caller.run('explain dc2');
+      for (const { agent } of [dc2.server, copy])
+        assert.ok(stdout.includes(`${agent.host}:8300`), stdout);
+      if (caller !== dc2.server) console.log(stdout);
+    });
   }
 
   const { ID } = await clusterOf(fleet, admitted);

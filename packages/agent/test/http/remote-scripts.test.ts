@@ -1,4 +1,5 @@
-// Who may register a check that runs a program. The connections are stand-ins, so that any address can call.
+// Tests which callers may register a check that runs a program.
+// The connections are stand-ins, so that any address can call.
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { seededRng, silentLogger } from '@konsul/runtime/internal';
