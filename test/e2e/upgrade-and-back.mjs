@@ -22,8 +22,6 @@ const FEDERATION_HOSTS = ['10.70.2.1', '10.70.2.2', '10.70.2.3', '10.70.2.4'];
 const COMMON = {
   server: true,
   retry_interval: '1s',
-  // All agents share this machine, and its load must cause no election.
-  performance: { raft_multiplier: 5 },
 };
 
 /** `AgentProcess` passes the address and the data directory as flags, which `validate` cannot see. */
