@@ -8,8 +8,14 @@ test('an output has the time of the change that brought it, and no other', () =>
   const report = { Node: 'a', Name: 'HTTP', Status: 'critical', Output: 'refused' };
   const Time = '2026-01-02T03:04:05Z';
   const change = {
-    ...{ Time, Kind: 'check', Subject: 'HTTP', Service: 'web', Node: 'a' },
-    ...{ Before: 'passing', After: 'critical', Detail: 'refused' },
+    Time,
+    Kind: 'check',
+    Subject: 'HTTP',
+    Service: 'web',
+    Node: 'a',
+    Before: 'passing',
+    After: 'critical',
+    Detail: 'refused',
   };
   expect(ageText(report, [change])).toContain(`on a at ${momentOf(Time)}.`);
   for (const other of [{ Node: 'b' }, { Detail: 'timeout' }, { After: 'warning' }]) {
@@ -26,8 +32,15 @@ test('instances share a reason if their outputs differ only in names, addresses 
     omega: 'no space left on omega',
   }).map(
     ([Node, Output]): api.UiInstance => ({
-      ...{ Service: 'web', Node, ID: 'web', Address: '', Port: 80 },
-      ...{ Status: 'critical', CheckName: 'health', Output, IsOfNode: false },
+      Service: 'web',
+      Node,
+      ID: 'web',
+      Address: '',
+      Port: 80,
+      Status: 'critical',
+      CheckName: 'health',
+      Output,
+      IsOfNode: false,
     }),
   );
   expect(reasonsOf(instances).map(({ nodes }) => nodes.join())).toEqual([

@@ -3,8 +3,14 @@ import { expect, test } from 'vitest';
 import { entryOf, linesOf, planOf } from './revisions';
 
 const revision = (more: Partial<api.GlobalRevision>): api.GlobalRevision => ({
-  ...{ Key: 'acl-token/7', Revision: 1, Current: false, State: 'present' },
-  ...{ WrittenAt: null, AccessorID: null, Datacenter: null, ...more },
+  Key: 'acl-token/7',
+  Revision: 1,
+  Current: false,
+  State: 'present',
+  WrittenAt: null,
+  AccessorID: null,
+  Datacenter: null,
+  ...more,
 });
 
 test('changes of global data name their entry in the history, and others none', () => {

@@ -19,7 +19,11 @@ beforeEach(() => {
 /** Saves a state that has this index, as a server that has just started. */
 function save(index: number, isRecovery = false): Promise<SavedState> {
   const beforeRestore = new BeforeRestore({
-    ...{ disk, directory, owner, logger: silentLogger, turns: new TurnQueue() },
+    disk,
+    directory,
+    owner,
+    logger: silentLogger,
+    turns: new TurnQueue(),
     clock: Object.assign(new VirtualClock(), { wallMs: () => wallMs }),
     offload: (work) => work(),
   });
