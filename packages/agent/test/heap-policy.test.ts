@@ -1,5 +1,5 @@
 // V8's flags may change with any version of Node, so these tests try them in processes of the
-// running one. CI runs them on each supported version.
+// running one.
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -104,6 +104,25 @@ test('a trim returns at once, and then gives the memory of a load back', async (
   );
   expect(result).toEqual({ isIncremental: true, hasGc: false, growsAgain: true });
 });
+
+test.each(['startTrim', 'startCollection'])(
+  '%s returns at once also directly after another collection',
+  async (start) => {
+    const usedBytes = await resultOf<number>(
+      `
+      // The first call compiles the function, which allocates.
+      heap.${start}();
+      gc();
+      globalThis.garbage = Array.from({ length: 1e6 }, (_, index) => ({ index }));
+      gc();
+      globalThis.garbage = undefined;
+      heap.${start}();
+      return heap.generationSizes().heapUsedBytes;`,
+      ['--no-concurrent-marking', '--expose-gc'],
+    );
+    expect(usedBytes).toBeGreaterThan(20 * MIB);
+  },
+);
 
 test("the policy trims a quiet process beside an operator's flags, and lets it end", async () => {
   const semiSpaceBytes = await resultOf<number>(

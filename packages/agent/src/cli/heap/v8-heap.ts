@@ -3,7 +3,11 @@ import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'n
 import { runInNewContext } from 'node:vm';
 import type { GenerationSizes } from './heap-decisions.js';
 
-type Collector = (options?: { readonly type: 'minor' }) => void;
+/**
+ * V8's `gc`. An object of options would be allocated, and an allocation can start the marking, which
+ * the young collection would then finish in one pause. The boolean allocates nothing.
+ */
+type Collector = (isYoungOnly?: true) => void;
 
 let collector: Collector | undefined;
 
@@ -46,7 +50,7 @@ export function startTrim(): void {
   // After a young collection, V8 asks whether marking is due. With the first flag it always is. With
   // the second, the collection that begins also compacts, shrinks the young generation and unmaps.
   setFlagsFromString('--stress-incremental-marking --optimize-for-size');
-  collector({ type: 'minor' });
+  collector(true);
   setFlagsFromString('--no-stress-incremental-marking --no-optimize-for-size');
 }
 
@@ -59,7 +63,7 @@ export function startCollection(): void {
     return;
   }
   setFlagsFromString('--stress-incremental-marking');
-  collector({ type: 'minor' });
+  collector(true);
   setFlagsFromString('--no-stress-incremental-marking');
 }
 
