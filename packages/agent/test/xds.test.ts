@@ -132,6 +132,9 @@ function open(token: string, id: string, { userAgent = 'envoy', method = 'Stream
   };
 }
 
+/** A hash that no certificate has. */
+const NO_CERTIFICATE = '0'.repeat(64);
+
 function openSidecar(token: string, service: string): ReturnType<typeof open> {
   const peer = open(token, `${service}-sidecar-proxy`);
   peer.ask('Cluster');
@@ -165,12 +168,15 @@ test('a sidecar gets its key with service:write, and admits nobody once its toke
   const peer = openSidecar(SecretID, 'db');
   await expect.poll(() => peer.textOf('Secret leaf')).toContain('PRIVATE KEY');
   await expect.poll(() => peer.textOf('Secret callers')).toContain('/svc/(?:web)');
+  await expect.poll(() => peer.textOf('Secret roots')).toContain('CERTIFICATE');
+  expect(peer.textOf('Secret roots')).not.toContain(NO_CERTIFICATE);
   await expect.poll(() => stateOf('db')).toBe('connected');
   await api('DELETE', `acl/token/${AccessorID}`);
   // Without a change, the agent would notice it within a minute.
   await allow('shop');
   expect(await peer.ended).toMatch(/^7 .*ACL not found/);
   expect(peer.isClosed()).toBe(true);
+  expect(peer.textOf('Secret roots')).toContain(NO_CERTIFICATE);
   expect(await stateOf('db')).toBe('closed');
   const listed = () => api('GET', 'health/connect/db');
   await expect.poll(listed).toContain('its token is refused: ACL not found');
@@ -218,9 +224,13 @@ test('without service:write, or without a registration, a sidecar gets only clos
     expect.stringMatching(/^7 .*Permission denied/),
     '5 no proxy "gone-sidecar-proxy" is registered with this agent',
   ]);
-  expect(peers.map((peer) => [peer.resources.size, peer.isClosed()])).toEqual(
-    Array(3).fill([2, true]),
-  );
+  // A refused token also gets roots that admit nobody. A proxy that is gone keeps those that it has.
+  expect(peers.map((peer) => [peer.resources.size, peer.isClosed()])).toEqual([
+    [3, true],
+    [3, true],
+    [2, true],
+  ]);
+  expect(peers[0]?.textOf('Secret roots')).toContain(NO_CERTIFICATE);
   expect(await stateOf('cache')).toBe('absent');
 });
 

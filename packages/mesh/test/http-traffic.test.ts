@@ -284,3 +284,46 @@ test("a service gets its caller's certificate, and never the caller's own header
   expect(session.remoteSettings.maxConcurrentStreams).toBe(10_000);
   session.destroy();
 });
+
+describe('a caller with a plain allow', () => {
+  const name = 'x-forwarded-client-cert';
+  const forging = get('/private', `${name}: URI=forged\r\n`);
+  const ofAnother = { SourceName: 'shop', Permissions: [{ Action: 'allow', HTTP: {} }] };
+
+  async function startPair() {
+    const server = createServer(({ headers }, response) => response.end(headers[name]));
+    const local = { host: HOST, port: await listen(server) };
+    afterAll(() => void server.close());
+    const mesh = await FakeMesh.create();
+    const db = await mesh.proxy('db', { inbound: { listen: { host: HOST, port: 0 }, local } });
+    mesh.list('health/connect/db', [db.inboundPort ?? 0]);
+    const setRules = (...rules: object[]): void =>
+      mesh.agent.set('connect/intentions/match?by=destination&name=db', { db: rules });
+    return { port: await startCaller(mesh), setRules };
+  }
+
+  test("cannot forge its identity once another caller's intention has permissions", async () => {
+    const { port, setRules } = await startPair();
+    const earlier = new Call(port);
+    expect(await earlier.ask(forging)).toContain('URI=forged');
+    setRules(ofAnother);
+    await once(earlier.socket, 'end');
+    const answer = String(await allOf(openTo(port).end(forging)));
+    expect(answer).toMatch(/ 200 .*URI=spiffe:[^,;]+\/svc\/web$/s);
+  });
+
+  test('keeps its connection through further changes of the intentions', async () => {
+    const { port, setRules } = await startPair();
+    const isRead = async (): Promise<boolean> =>
+      String(await allOf(openTo(port).end(forging))).includes('URI=spiffe');
+    setRules(ofAnother);
+    await expect.poll(isRead).toBe(true);
+    const call = new Call(port);
+    expect(await call.ask(forging)).toContain(' 200 ');
+    setRules(ofAnother, { SourceName: 'blog', Action: 'allow' });
+    expect(await isRead()).toBe(true);
+    setRules();
+    await expect.poll(isRead).toBe(false);
+    expect(call.socket.readableEnded).toBe(false);
+  });
+});

@@ -168,6 +168,38 @@ test.each(['connect/intentions/match', 'agent/connect/authorize'])(
   },
 );
 
+test('rule 13: a service calls nobody while its token is refused', async () => {
+  const mesh = await FakeMesh.create();
+  mesh.list('health/connect/db', [(await startBehindProxy(mesh, 'db')).port]);
+  const port = await startCaller(mesh);
+  const call = new Call(port);
+  expect(await call.ask('1')).toBe('db:1');
+  const path = 'agent/connect/ca/leaf/web';
+  expectWarning(`${path} is outdated`);
+  mesh.agent.forbidden.set(path, 'ACL not found');
+  await mesh.certify('web');
+  await once(call.socket, 'end');
+  expect(await callOnce(port)).toBe('ended');
+  mesh.agent.forbidden.clear();
+  await expect.poll(() => callOnce(port)).toBe('db:hello');
+});
+
+test('rule 4: a service goes on calling while its agent reaches no server', async () => {
+  const mesh = await FakeMesh.create();
+  mesh.list('health/connect/db', [(await startBehindProxy(mesh, 'db')).port]);
+  const port = await startCaller(mesh);
+  const call = new Call(port);
+  expect(await call.ask('1')).toBe('db:1');
+  const path = 'agent/connect/ca/leaf/web';
+  const readCount = (): number => mesh.agent.asked.filter((asked) => asked === path).length;
+  const before = readCount();
+  mesh.agent.forbidden.set(path, 'Permission denied: no server says what the token may do');
+  await mesh.certify('web');
+  await expect.poll(readCount).toBeGreaterThan(before + 1);
+  expect(await call.ask('2')).toBe('db:2');
+  expect(await callOnce(port)).toBe('db:hello');
+});
+
 test('rule 4: the 403 of an agent that reaches no server ends no traffic', async () => {
   const mesh = await FakeMesh.create();
   mesh.list('health/connect/db', [(await startBehindProxy(mesh, 'db')).port]);

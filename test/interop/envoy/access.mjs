@@ -110,6 +110,11 @@ async function startServices({ dc1 }) {
   return { api, db, received };
 }
 
+/** With any rule for requests, the built-in proxy waits for each caller's request, and so greets nobody. */
+function greeters({ db: [builtIn, envoy] }, { sources }) {
+  return sources.some(({ Permissions }) => Permissions !== undefined) ? [envoy] : [builtIn, envoy];
+}
+
 /** Writes the rules, and waits until all proxies have them: two more callers take turns. */
 async function apply(mesh, { api, db, markers }, { sources, region }) {
   if (region === undefined) await mesh.remove('region', 'inner');
@@ -121,15 +126,16 @@ async function apply(mesh, { api, db, markers }, { sources, region }) {
   ];
   for (const name of ['api', 'db'])
     await mesh.write('service-intentions', name, { Sources: [...sources, ...turns] });
+  const greeting = greeters({ db }, { sources });
   await eventually(
     'all proxies have the rules',
     async () => {
       for (const { identity } of markers) {
         const passes = [
           ...(await Promise.all(api.map((proxy) => servedOf(proxy, identity, [GET])))).flat(),
-          ...(await Promise.all(db.map((proxy) => isGreeted(proxy, identity)))),
+          ...(await Promise.all(greeting.map((proxy) => isGreeted(proxy, identity)))),
         ];
-        assert.deepEqual(passes, Array(4).fill(identity === allowed.identity));
+        assert.deepEqual(passes, Array(passes.length).fill(identity === allowed.identity));
       }
     },
     20_000,
@@ -168,10 +174,12 @@ async function compare(mesh, scene, { seed, rounds }) {
           { request, ...call },
         );
       }
-      // Under rules for requests, the built-in proxy waits for a request, and so greets nobody.
-      const isAwaited = (at) => at === 0 && hasPermissions(rules, name);
-      const greeted = scene.db.map((proxy, at) => !isAwaited(at) && isGreeted(proxy, identity));
-      note(await Promise.all(greeted), isPlain, call);
+      const [builtIn, envoy] = scene.db;
+      // The built-in proxy of `api` has the same rules, and admits the same callers to connect.
+      const isAdmitted = greeters(scene, rules).includes(builtIn)
+        ? await isGreeted(builtIn, identity)
+        : !hasPermissions(rules, name) && (await servedOf(scene.api[0], identity, [GET]))[0];
+      note([isAdmitted, await isGreeted(envoy, identity)], isPlain, call);
     }
   }
   assert(

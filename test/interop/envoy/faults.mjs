@@ -175,12 +175,28 @@ async function vanishedMachine(scene) {
   return `out of the lists after ${leftAfter}, its connections closed after ${closedAfter}`;
 }
 
+/** An HTTP service would be called over the connections that Envoy keeps open, so this calls a TCP one. */
+async function revokedCallers({ mesh, callers, rest }) {
+  const isServed = async (port) => {
+    const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+    const [{ status }] = await Promise.allSettled([echoes(socket)]);
+    socket.destroy();
+    return status === 'fulfilled';
+  };
+  const served = () => Promise.all(callers.map(({ near }) => isServed(near)));
+  assert.deepEqual(await served(), [true, true]);
+  for (const { token } of rest.slice(-2))
+    await mesh.fleet.dc1.server.ok(`DELETE acl/token/${token.AccessorID}`);
+  await until('both call nobody', async () => assert.deepEqual(await served(), [false, false]));
+}
+
 export async function testFaults(mesh) {
   const scene = await startScene(mesh);
   await step('an instance with a warning keeps its weight for warnings', () => warning(scene));
   await step('a sidecar whose token ends leaves the mesh, and returns', () => endedToken(scene));
   await step('an absent sidecar shows in explain', () => absence(scene));
   await step('a machine vanishes, and other silent connections stay', () => vanishedMachine(scene));
+  await step('a sidecar whose token ends opens no connection', () => revokedCallers(scene));
   await Promise.all([...Object.values(scene.pay), ...scene.rest].map(({ stop }) => stop()));
   await scene.other.agent.stop('SIGKILL');
 }

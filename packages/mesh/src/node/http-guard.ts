@@ -18,8 +18,8 @@ interface Guarded {
 }
 
 /**
- * Checks the HTTP/1 and HTTP/2 requests of callers whose intention has `Permissions`, and forwards
- * the allowed ones to a service. Other bytes never reach the service.
+ * Checks the HTTP/1 and HTTP/2 requests for a service whose intentions have `Permissions`, and
+ * forwards the allowed ones. Other bytes never reach the service.
  */
 export class HttpGuard {
   readonly #world: MeshWorld;

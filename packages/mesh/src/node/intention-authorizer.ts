@@ -47,6 +47,11 @@ export class IntentionAuthorizer {
     return this.#followed.started;
   }
 
+  /** Whether an intention has `Permissions`, which shows that the service speaks HTTP. */
+  get hasHttpRules(): boolean {
+    return this.#plan?.rules.some(({ decision }) => typeof decision !== 'boolean') === true;
+  }
+
   stop(): void {
     this.#followed?.stop();
   }

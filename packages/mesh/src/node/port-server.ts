@@ -51,6 +51,11 @@ export class PortServer {
   stop(): void {
     this.#isStopped = true;
     if (this.#server.listening) this.#server.close();
+    this.disconnect();
+  }
+
+  /** Ends the open connections, and accepts further ones. */
+  disconnect(): void {
     for (const socket of this.#open) socket.destroy();
   }
 }

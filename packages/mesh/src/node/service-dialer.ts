@@ -59,9 +59,13 @@ export class ServiceDialer {
    * Connects to an instance that has proven to be the service. The connection stays within the share
    * that was drawn for it: only the failover of a `service-resolver` leads to other instances.
    *
-   * @throws MeshError NO_INSTANCE with the last reason.
+   * @throws MeshError NO_INSTANCE with the last reason, or NOT_READY while the caller's token is refused.
    */
   async connect(): Promise<TLSSocket> {
+    const { service: caller, refusal } = this.#caller.identity;
+    if (refusal !== undefined) {
+      throw new MeshError('NOT_READY', `the token of "${caller}" is refused: ${refusal}`);
+    }
     if (this.#query !== undefined) await this.#query.refresh();
     const drawn = weightedPick(this.#caller.world.rng, this.#shares, ({ share }) => share);
     const dialer = drawn && this.#dialers.get(drawn.name);

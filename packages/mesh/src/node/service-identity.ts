@@ -8,6 +8,7 @@ import { PlanFollower } from './plan-follower.js';
 interface Issued {
   readonly leaf: PlanAnswers['GET /v1/agent/connect/ca/leaf/:service'] | undefined;
   readonly roots: PlanAnswers['GET /v1/agent/connect/ca/roots'] | undefined;
+  readonly refusal: string | undefined;
 }
 
 /** Certificate, key and trusted authorities in the form that a TLS server takes. */
@@ -23,7 +24,7 @@ export class ServiceIdentity {
   /** Follows all plans of the service, so that they share their reads. It stops with the identity. */
   readonly plans: PlanFollower;
   readonly #listeners = new Set<() => void>();
-  #issued: Issued = { leaf: undefined, roots: undefined };
+  #issued: Issued = { leaf: undefined, roots: undefined, refusal: undefined };
   #context: SecureContext | undefined;
 
   constructor(world: MeshWorld, service: string) {
@@ -48,6 +49,11 @@ export class ServiceIdentity {
     return this.#issued.roots?.TrustDomain ?? '';
   }
 
+  /** The agent's answer while it refuses the token a certificate. The service then calls nobody. */
+  get refusal(): string | undefined {
+    return this.#issued.refusal;
+  }
+
   /** @throws MeshError NOT_READY before the first certificate. */
   get context(): SecureContext {
     if (this.#context !== undefined) return this.#context;
@@ -64,7 +70,7 @@ export class ServiceIdentity {
   }
 
   /**
-   * Calls back after each change of the certificate or the authorities.
+   * Calls back after each change of the certificate, the authorities or the refusal.
    * @returns a function that removes the listener.
    */
   onChange(listener: () => void): () => void {
@@ -84,7 +90,7 @@ export class ServiceIdentity {
 function readIssued(source: PlanSource, service: string): Issued | undefined {
   const leaf = source.read('GET /v1/agent/connect/ca/leaf/:service', { service });
   const roots = source.read('GET /v1/agent/connect/ca/roots');
-  return leaf && roots && { leaf: leaf.value, roots: roots.value };
+  return leaf && roots && { leaf: leaf.value, roots: roots.value, refusal: leaf.refusal };
 }
 
 /** The URI in the certificate of the other end; empty if there is none. */

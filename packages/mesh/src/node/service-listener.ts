@@ -29,8 +29,8 @@ export interface ServiceListenerOptions {
   readonly allowHalfOpen: boolean;
   readonly onConnection: (socket: TLSSocket, caller: Caller) => void;
   /**
-   * Handles the callers whose intention has HTTP permissions. Without a guard, those callers are
-   * refused.
+   * Handles all callers of a service that has an intention with HTTP permissions. Without a guard,
+   * the callers with such an intention are refused.
    */
   readonly guard?: Pick<HttpGuard, 'serve' | 'revise'>;
 }
@@ -153,7 +153,7 @@ export class ServiceListener {
     if (decision === undefined || socket.destroyed) return;
     if (decision === false || peer?.type !== 'service') {
       this.#refuse(socket, 'intention', { caller: uri });
-    } else if (decision === true) {
+    } else if (this.#passesUnread(decision)) {
       this.#enter(socket, uri);
       onConnection(socket, { uri, service: peer.service, datacenter: peer.datacenter });
     } else if (guard !== undefined) {
@@ -162,6 +162,14 @@ export class ServiceListener {
     } else {
       this.#refuse(socket, 'an intention with HTTP permissions needs a proxy', { caller: uri });
     }
+  }
+
+  /**
+   * A service that gets some callers' identities in a header trusts that header. So the guard must
+   * replace it for all callers, also for those that may send every request.
+   */
+  #passesUnread(decision: AccessDecision): boolean {
+    return decision === true && (this.#options.guard === undefined || !this.#gate.hasHttpRules);
   }
 
   #enter(socket: TLSSocket, uri: string): void {
@@ -185,7 +193,7 @@ export class ServiceListener {
     const { world, guard } = this.#options;
     const apply = (decision: AccessDecision): void => {
       const isGuarded = decision !== false && guard?.revise(socket, decision) === true;
-      if (decision === true || isGuarded || socket.destroyed) return;
+      if (this.#passesUnread(decision) || isGuarded || socket.destroyed) return;
       this.#refuse(socket, 'intention', { caller: uri, wasConnected: true });
     };
     const again = (): void => {

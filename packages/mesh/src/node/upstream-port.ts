@@ -18,10 +18,11 @@ export class UpstreamPort {
   readonly #dialer: ServiceDialer;
   readonly #port: PortServer;
   readonly #warn: ReturnType<typeof limitedLog>;
+  readonly #forgetIdentity: () => void;
   #openCount = 0;
 
   constructor(options: UpstreamPortOptions) {
-    const { world } = options.caller;
+    const { world, identity } = options.caller;
     this.#options = options;
     this.#warn = limitedLog(world, 'warn', 'a connection has no way to its service');
     this.#dialer = new ServiceDialer(options.caller, { ...options, allowHalfOpen: true });
@@ -30,6 +31,9 @@ export class UpstreamPort {
       world.logger,
       (socket) => void this.#pass(socket),
     );
+    this.#forgetIdentity = identity.onChange(() => {
+      if (identity.refusal !== undefined) this.#port.disconnect();
+    });
   }
 
   async start(): Promise<number> {
@@ -45,6 +49,7 @@ export class UpstreamPort {
   }
 
   stop(): void {
+    this.#forgetIdentity();
     this.#dialer.stop();
     this.#port.stop();
   }

@@ -45,6 +45,15 @@ export function trustOf({ rootPems }: Authorities): Message<'Trust'> {
   return { trustedCa: { inlineString: rootPems.join('\n') } };
 }
 
+/**
+ * Takes the place of the roots, so that the proxy can open no connection to another service. Envoy
+ * refuses a check of names without a CA, so the roots stay in it.
+ */
+export function closedRoots(authorities: Authorities): Resource {
+  const validationContext = { ...trustOf(authorities), ...NOBODY };
+  return resourceOf('Secret', SECRETS.roots, { validationContext });
+}
+
 /** The rules for both protocols, so that a listener which still has the former one obeys them, too. */
 export function accessResources(
   access: AccessPlan,

@@ -17,6 +17,7 @@ import {
   type Authorities,
   accessResources,
   CLOSED_RESOURCES,
+  closedRoots,
   trustOf,
 } from './access-resources.js';
 import { SECRETS } from './envoy-parts.js';
@@ -107,13 +108,13 @@ export class SidecarFeed implements Feed {
       sidecar.type === 'plan' ? sidecar.access : (sidecar.access ?? closedAccess(sidecar.message));
     if (sidecar.type === 'plan' && access.refusal === undefined) this.#accept(sidecar);
     const { refusal } = access;
-    this.#closure =
-      refusal === undefined || sidecar.type === 'missing' || sidecar.type === 'invalid'
-        ? refusal
-        : tokenRefusal(refusal);
+    const isTokenRefused =
+      refusal !== undefined && sidecar.type !== 'missing' && sidecar.type !== 'invalid';
+    this.#closure = isTokenRefused ? tokenRefusal(refusal) : refusal;
     if (this.#waitsForDisk()) return;
     try {
-      onOffer(this.#offerOf(access, authorities));
+      const offer = this.#offerOf(access, authorities);
+      onOffer(isTokenRefused && authorities ? withClosedRoots(offer, authorities) : offer);
     } catch (error) {
       onOffer({ resources: CLOSED_RESOURCES, isComplete: false });
       this.#closure ??= 'its configuration cannot be translated for Envoy';
@@ -230,6 +231,15 @@ function planWithAuthorities(source: PlanSource, request: SidecarRequest): Plann
   const authorities =
     roots && rootPems.length > 0 ? { trustDomain: roots.TrustDomain, rootPems } : undefined;
   return sidecar && { sidecar, authorities };
+}
+
+/** A deregistered proxy keeps its roots, since its service may need other services to finish its work. */
+function withClosedRoots(offer: Offer, authorities: Authorities): Offer {
+  const roots = closedRoots(authorities);
+  const others = offer.resources.filter(
+    ({ type, name }) => type !== roots.type || name !== roots.name,
+  );
+  return { ...offer, resources: [...others, roots] };
 }
 
 function secretsOf(certificates: CertificatePlan): readonly Resource[] {
