@@ -94,3 +94,26 @@ test('a removed datacenter gets no local token, and answers the anonymous one', 
     for (const token of [SecretID, 'anonymous'])
       await dc1.as(token).ok('GET catalog/services?dc=dc2');
   }));
+
+test('a secondary withholds a token that it has yet to receive, and passes on the tokens of others', () =>
+  inFederation({ acl: true, topology: 'wan', datacenters }, async (scenario) => {
+    const { dc1, dc2, dc3, federation } = scenario;
+    const { world, namesIn } = federation;
+    const newSecret = async (at: typeof dc1): Promise<string> => {
+      const Policies = [{ Name: 'global-management' }];
+      return (await at.ok<{ SecretID: string }>('PUT acl/token', { Policies })).SecretID;
+    };
+    await scenario.inSync();
+    await dc2.ok('PUT kv/own', 'of dc2');
+    await removeDc2(scenario);
+    await scenario.until(async () => (await dc3.ask('GET kv/own?dc=dc2')).status === 403);
+    const foreign = await newSecret(dc2);
+
+    const latency = { type: 'uniform', minMs: 300, maxMs: 301 } as const;
+    world.degrade({ latency }, { from: namesIn('dc1'), to: namesIn('dc3') });
+    expect((await dc3.as(await newSecret(dc1)).ask('GET kv/own?dc=dc2')).text).toContain(WITHHELD);
+    await dc3.as(foreign).ok('GET kv/own?dc=dc2');
+
+    for (const name of namesIn('dc1')) world.crash(name, { type: 'process' });
+    await dc3.as(foreign).ok('GET kv/own?dc=dc2');
+  }));

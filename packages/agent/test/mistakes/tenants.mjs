@@ -44,9 +44,16 @@ export const mistakes = [
   {
     name: 'a follower that lags sends a new token to a tenant',
     file: 'features/links/tenants/server/exit-rule.ts',
-    text: '!(await isCurrent())',
+    text: '!(await this.#catchUp(token))',
     replacement: 'false',
     test: 'test/safety/tenants.test.ts',
+  },
+  {
+    name: 'a secondary that lags sends a new global token out of the federation',
+    file: 'features/links/tenants/server/exit-rule.ts',
+    text: ', authorizer.awaitToken?.(token)',
+    replacement: '',
+    test: 'src/features/links/tenants/server/exit-rule.test.ts',
   },
   {
     name: 'a certificate admits a datacenter without a link',

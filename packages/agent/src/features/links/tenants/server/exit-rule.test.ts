@@ -149,3 +149,31 @@ test('a follower that lags keeps a token that it has yet to learn of', async () 
   });
   await expect(answer).rejects.toThrow('got <hidden>');
 });
+
+test.each([
+  ['an ordinary peer', {}, 'got <hidden>'],
+  ['a tenant', { isTenant: true }, 'gets none of its tokens'],
+])('a secondary waits for a token of its primary before it calls %s', async (_, area, outcome) => {
+  const holder = new StateHolder(stateSchema);
+  createArea(holder, 'hub', 'a', area);
+  let hasArrived = false;
+  const awaitToken = async (): Promise<void> => {
+    await Promise.resolve();
+    hasArrived = true;
+  };
+  const rule = new ExitRule({
+    datacenter: 'hub',
+    state: () => holder.state,
+    relays,
+    authorizer: { ...openAuthorizer, mayBeOwn: () => hasArrived, awaitToken },
+    router: { datacenters: () => [] },
+    endpoints: new Map(),
+    clock: new VirtualClock(),
+    isCurrent: async () => true,
+  });
+  const options = { datacenter: 'a', token: 'new', isNamed: true };
+  const answer = rule.send(Call.ofRequest(statusLeader as Endpoint, {}, options), async (sent) => {
+    throw new RequestError('DATACENTER_UNREACHABLE', `got ${sent.options.token}`);
+  });
+  await expect(answer).rejects.toThrow(outcome);
+});

@@ -108,13 +108,26 @@ export class ExitRule {
   }
 
   #toPeer(call: Call, send: SendFar): Promise<Answer> {
-    const { authorizer, isCurrent } = this.#options;
+    const { authorizer } = this.#options;
     const isUnknown =
       this.#routeWithoutTokens(call) !== undefined &&
       authorizer.mayBeOwn?.(call.options.token) === false;
-    // A follower that lags would take a new token of this datacenter for one of the other. If it cannot
-    // catch up, the call goes on, since the other's tokens must also work while there is no leader.
-    return isUnknown ? isCurrent().then(() => this.#pass(call, send)) : this.#pass(call, send);
+    if (!isUnknown) return this.#pass(call, send);
+    // If this server cannot catch up, the call goes on, since the other's tokens must also work while
+    // there is no leader.
+    return this.#catchUp(call.options.token).then(() => this.#pass(call, send));
+  }
+
+  /**
+   * Waits for a token that the leader or the primary may have, which this server would otherwise
+   * take for one of the other datacenter.
+   *
+   * @returns whether this server has every write that its own datacenter has acknowledged.
+   */
+  async #catchUp(token: string): Promise<boolean> {
+    const { authorizer, isCurrent } = this.#options;
+    const [isCaughtUp] = await Promise.all([isCurrent(), authorizer.awaitToken?.(token)]);
+    return isCaughtUp;
   }
 
   #pass(call: Call, send: SendFar): Promise<Answer> {
@@ -163,7 +176,7 @@ export class ExitRule {
   async #toTenant(call: Call, send: SendFar): Promise<Answer> {
     const { endpoint, options } = call;
     const { datacenter, token, isNamed, isOverview } = options;
-    const { datacenter: own, authorizer, isCurrent } = this.#options;
+    const { datacenter: own, authorizer } = this.#options;
     const fact = `"${datacenter}" is a tenant of "${own}"`;
     if (isOverview === true || endpoint.name === KEYRING_ENDPOINT) {
       const text = `${fact}, so it is left out; ask it by name, with a token of the tenant: konsul explain -datacenter=${datacenter} -token=TOKEN`;
@@ -179,8 +192,7 @@ export class ExitRule {
           )
         : new RequestError('DENIED', `Permission denied: ${advice}`, { reason: 'TENANT' });
     if (isNamed === true) {
-      // A follower that lags would take a new token of this datacenter for one of the tenant.
-      if (token !== '' && !(await isCurrent())) {
+      if (token !== '' && !(await this.#catchUp(token))) {
         throw new RequestError(
           'NOT_READY',
           `this server cannot tell yet whose token it is, and ${fact}`,
