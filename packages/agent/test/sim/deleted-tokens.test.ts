@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { FederationOptions } from '../../src/testing/index.js';
 import type { MadeToken } from '../federation/global-pair.js';
 import { type Scenario, startScenario } from '../federation/simulated-calls.js';
+import { setHeaps } from '../support/set-heap.js';
 
 const BOUND_MS = 10_000;
 const VALUE_BYTES = 500_000;
@@ -352,5 +353,41 @@ test('explain names the changes of permissions that wait, at both ends', async (
         ]);
       }
     }
+  });
+});
+
+test('a secondary whose heap is full refuses a deleted token', async () => {
+  const heapOf = setHeaps();
+  await atSite({ heap: ({ name }) => heapOf(name) }, async (site) => {
+    const { dc1, federation, statuses, all } = site;
+    const [kept, deleted] = [await site.makeToken(), await site.makeToken()];
+    await federation.agent('dc2').request('PUT', '/v1/kv/a', { body: 'a' });
+    await site.expectSoon(deleted.SecretID, 200);
+    for (const name of site.inside) heapOf(name).collectTo(70);
+    await federation.sleep(5000);
+    await dc1.ok('PUT kv/global/last', 'x'.repeat(100_000));
+    await federation.sleep(5000);
+    await site.remove(deleted);
+    await site.expectSoon(deleted.SecretID, 403);
+    expect(await statuses(kept.SecretID)).toEqual(all(200));
+    expect(await site.isBehind()).toBe(true);
+  });
+});
+
+test('a secondary that is restored while it lags refuses the tokens that were deleted since the backup', async () => {
+  await atSite({}, async (site) => {
+    const { dc2, federation, statuses, all } = site;
+    const [early, late] = [await site.makeToken(), await site.makeToken()];
+    await federation.agent('dc2').request('PUT', '/v1/kv/a', { body: 'a' });
+    await site.expectSoon(late.SecretID, 200);
+    const { bytes } = await dc2.ask('GET snapshot');
+    await site.remove(early);
+    await site.fillLink(4);
+    await site.remove(late);
+    await site.expectSoon(late.SecretID, 403);
+    await dc2.ok('PUT snapshot', bytes);
+    expect(await statuses(late.SecretID)).toEqual(all(403));
+    await site.expectSoon(early.SecretID, 403);
+    expect(await site.isBehind()).toBe(true);
   });
 });
