@@ -24,7 +24,7 @@ import { isError } from '@konsul/runtime/internal';
  * - `STORE_FULL`: the store, a map or a queue has reached its bound, and has refused new data.
  * - `LOCKED`: another caller holds the lock that was asked for with `ifFree`.
  * - `LEASE_LOST`: this process has lost its locks or jobs, and another one may have them. Also
- *   for a write with the signal of a lock or a job that is not held.
+ *   for a write under a lock or a job that is not held.
  * - `EXISTS`: a job with this id is in the queue, and `ifExists` is `throw`.
  * - `JOB_FAILED`: the job whose result was awaited has failed, or was cancelled.
  * - `NO_JOB`: that job does not exist, or has ended and was not kept.

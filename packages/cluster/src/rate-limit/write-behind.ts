@@ -165,7 +165,7 @@ export class WriteBehind implements Counts {
     if (by === 0) return true;
     tally.unsent = 0;
     try {
-      await this.#write(tally, 'sent', by, {});
+      await this.#parts.counters.outsideLocks(() => this.#write(tally, 'sent', by, {}));
       if (!mayDrop || !isSettled(tally)) await this.#readEnd(tally, {});
       else if (this.#tallies.get(tally.key) === tally) this.#drop(tally.key);
       return true;

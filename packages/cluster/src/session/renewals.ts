@@ -23,7 +23,7 @@ export interface RenewalParts {
   readonly store: StoreCalls;
   readonly map: MapCalls<Stored>;
   /** Undefined if every renewal must be awaited. */
-  readonly background: Pick<Counters, 'clock' | 'closing' | 'track'> | undefined;
+  readonly background: Pick<Counters, 'clock' | 'closing' | 'track' | 'outsideLocks'> | undefined;
   readonly limits: WaitOptions;
   readonly onFailure: (error: unknown) => void;
 }
@@ -68,14 +68,15 @@ export class Renewals {
     if (!this.#gathered.has(id)) this.#gatheredLength += RENEWAL_LENGTH + next.json.length;
     this.#pending.set(id, renewal);
     this.#gathered.set(id, renewal);
-    if (this.#gatheredLength >= GATHER_LENGTH) background.track(this.#flush());
+    const flush = (): Promise<void> => background.outsideLocks(() => this.#flush());
+    if (this.#gatheredLength >= GATHER_LENGTH) background.track(flush());
     else if (!this.#hasTimer) {
       this.#hasTimer = true;
       const waiting = sleep(background.clock, GATHER_MS, background.closing);
       background.track(
         waiting.then(() => {
           this.#hasTimer = false;
-          return this.#flush();
+          return flush();
         }),
       );
     }

@@ -150,3 +150,18 @@ test('a set that only renews does not overtake the next call', async () => {
     expect(await own('get')).toEqual(next);
   }
 });
+
+test('renewals are written outside the lock of the request that has begun them', async () => {
+  const { sim, store, other } = await open();
+  const touch = promisify(sessionStore(store).touch);
+  const holding = store.lock('l', async (signal) => {
+    const resume = sim.hangDisk('n1');
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    await sim.pause(5_000).then(resume);
+    await sim.pause(30_000);
+    await touch('a', RENEWED);
+    await sim.pause(1_000);
+  });
+  expect((await sim.failure(() => holding)).code).toBe('LEASE_LOST');
+  expect(await other('get')).toEqual(RENEWED);
+});

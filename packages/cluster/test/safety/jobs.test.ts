@@ -17,14 +17,14 @@ function newAccess() {
 test.each([
   ['nothing fails', () => {}, true],
   ['its lease is lost', ({ lost }) => lost.abort(new Error('lost')), false],
-  ['its write is refused', ({ fences, signal }) => fences.noteRefusal(signal), false],
+  ['its write is refused', ({ fences, signal }) => fences.noteRefusal({ signal }), false],
   ['its row is gone', ({ run }) => run.check(), false],
   ['its tx.finish fails', ({ run }) => run.awaitFinish(Promise.reject(new Error('full'))), false],
 ])('a run waits for its fenced writes, and reports truly if %s', async (_, fault, isDone) => {
   const access = newAccess();
   const { fences } = access;
   const [write, lost] = [held(), new Cancellation()];
-  const handler = (_data, { signal }) => void fences.track(signal, write(signal));
+  const handler = (_data, { signal }) => void fences.track({ signal }, write(signal));
   const claim = {
     lease: { lost, isLost: () => lost.aborted },
     heldKey: 'held',
@@ -38,7 +38,7 @@ test.each([
   const end = outcomeOf(run.run());
   await nextTurn();
   const [signal] = write.calls[0].args;
-  expect([end, fences.of(signal)]).toStrictEqual([{}, 'held']);
+  expect([end, fences.of({ signal })]).toStrictEqual([{}, 'held']);
   fault({ run, lost, fences, signal });
   await write.calls[0].resolve();
   expect([Object.keys(end), end.value?.details?.id === 'job']).toEqual([['value'], isDone]);

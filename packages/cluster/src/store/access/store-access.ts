@@ -8,7 +8,7 @@ import {
 import { ClusterError } from '../../errors.js';
 import type { Host } from '../../node/host.js';
 import type { WaitOptions } from '../../wait-options.js';
-import { Deadline } from '../api/deadline.js';
+import { Deadline, type WriteLimits } from '../api/deadline.js';
 import type { History } from '../api/history.js';
 import type { Page } from '../api/pages.js';
 import type { OpenWrites } from '../bounds/open-writes.js';
@@ -174,7 +174,7 @@ export abstract class StoreAccess {
     return Object.fromEntries(entries) as Calls;
   }
 
-  deadline(options: WaitOptions): Deadline {
+  deadline(options: WriteLimits): Deadline {
     return new Deadline(this.host.clock, options);
   }
 

@@ -7,16 +7,24 @@ import type { WaitOptions } from '../../wait-options.js';
 /** Steps within this time get the call's own options, so that they share batches with other calls. */
 const SLACK_MS = 100;
 
+/** The limits of a call that may write. */
+export interface WriteLimits extends WaitOptions {
+  /** Gives the write the fence of this signal, as inside a lock's function. Unlike `signal`, it ends no wait. */
+  readonly lockSignal?: AbortSignal | undefined;
+}
+
 /** The limits of one call, over all its steps. */
 export class Deadline {
   readonly signal: AbortSignal | undefined;
+  readonly lockSignal: AbortSignal | undefined;
   readonly #clock: Clock;
-  readonly #options: WaitOptions;
+  readonly #options: WriteLimits;
   readonly #startMs: number;
   readonly #timeoutMs: number;
 
-  constructor(clock: Clock, options: WaitOptions) {
+  constructor(clock: Clock, options: WriteLimits) {
     this.signal = options.signal;
+    this.lockSignal = options.lockSignal;
     this.#clock = clock;
     this.#options = options;
     this.#startMs = clock.nowMs();
@@ -52,10 +60,10 @@ export class Deadline {
   }
 
   /** The limits for the next step. */
-  get rest(): WaitOptions {
-    const { leftMs, signal } = this;
+  get rest(): WriteLimits {
+    const { leftMs, signal, lockSignal } = this;
     if (this.#timeoutMs - leftMs < Math.min(SLACK_MS, this.#timeoutMs / 10)) return this.#options;
-    return { timeoutMs: Math.max(1, Math.ceil(leftMs)), signal };
+    return { timeoutMs: Math.max(1, Math.ceil(leftMs)), signal, lockSignal };
   }
 
   /**

@@ -78,7 +78,7 @@ export const WATCH_RULES: OptionRules<MapWatchOptions> = {
 };
 export const LOCK_RULES: OptionRules<LockOptions> = {
   required: {},
-  optional: { ifFree: option.flag, ...WAIT },
+  optional: { ifFree: option.flag, fencesWrites: option.flag, ...WAIT },
 };
 export const SCHEDULE_RULES: OptionRules<ScheduleOptions> = {
   required: {},

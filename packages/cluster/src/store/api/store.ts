@@ -68,8 +68,8 @@ export interface MapWatchOptions {
  *
  * One process's calls of `get`, `ttl`, `set`, `delete` and `increment` for a key take effect in their
  * order, awaited or not. Calls fail with the errors of `group.submit`, and writes also with `STORE_FULL`.
- * A write with the signal of a lock or a job commits only while that is held, and else fails with `LEASE_LOST`
- * or `ABORTED`.
+ * A write inside a lock's function, or with the signal of a lock or a job, commits only while that is held,
+ * and else fails with `LEASE_LOST` or `ABORTED`.
  */
 export interface MapCalls<Input = unknown, Output = Input> {
   /**
@@ -152,6 +152,11 @@ export interface Transaction {
 export interface LockOptions extends WaitOptions {
   /** Fails with `LOCKED` instead of waiting. */
   readonly ifFree?: boolean | undefined;
+  /**
+   * With false, only the writes that get the lock's signal depend on the lock. Default true: so does every
+   * write that the function begins before it settles.
+   */
+  readonly fencesWrites?: boolean | undefined;
 }
 
 /** The options of {@link Store.schedule}. */
@@ -206,9 +211,9 @@ export interface StoreCalls {
   ): Promise<Awaited<Result>>;
   /**
    * Runs `work` while no other caller holds the lock. Callers get it in their order. The signal fires
-   * before the lock can pass on, but a frozen process learns of that late. So give the signal to the
-   * store's writes, which the log then refuses from a former holder, and the token, which is higher for
-   * each holder, to other systems. The lock is held until the writes with its signal have ended.
+   * before the lock can pass on, but a frozen process learns of that late. So the writes to this store that
+   * `work` begins before it settles commit only while the lock is held, as do later ones with the signal.
+   * The lock is held until they have ended. Give other systems the token, which is higher for each holder.
    *
    * @throws the error of `work`; ClusterError TIMEOUT, LOCKED, LEASE_LOST and others
    */

@@ -120,7 +120,7 @@ export class JobRun {
     };
     this.#finishCount += 1;
     const ending = finishing.then(end, (thrown) => end(false, { thrown }));
-    void this.#parts.access.fences.track(this.#takeSignal(), ending);
+    void this.#parts.access.fences.track({ signal: this.#takeSignal() }, ending);
   }
 
   /** A transaction of this run also takes the job from it, and its answer may come after the change. */
@@ -134,7 +134,9 @@ export class JobRun {
     const { access, queue, handler } = this.#parts;
     let settled: Settled;
     try {
-      settled = { value: await handler(queue.values.output(this.#claim.data.value), this.#job()) };
+      const data = queue.values.output(this.#claim.data.value);
+      // The worker may have been started in a lock's function.
+      settled = { value: await access.fences.outside(() => handler(data, this.#job())) };
     } catch (thrown) {
       settled = { thrown };
     }

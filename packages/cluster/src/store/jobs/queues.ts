@@ -4,6 +4,7 @@ import { checked, WAIT_RULES } from '../../options.js';
 import type { Schema } from '../../schema.js';
 import type { WaitOptions } from '../../wait-options.js';
 import type { StoreAccess } from '../access/store-access.js';
+import type { WriteLimits } from '../api/deadline.js';
 import type { StoreKey } from '../api/key-types.js';
 import type { AddOptions, JobClearOptions, Queue, QueueCalls } from '../api/queue.js';
 import { needsVersion2 } from '../core/commands.js';
@@ -59,7 +60,10 @@ export class Queues {
       add: async (data, options) => {
         const given = checkedAdd(data, options);
         const job = own.newJob(data, given);
-        const { outcome } = await this.#send({ type: 'add', ...job }, given);
+        const { outcome } = await this.#send(
+          { type: 'add', ...job },
+          access.fences.withLock(given),
+        );
         // Version 1 does not tell the state of the job that has the id.
         if (!access.accepted(outcome, own.space).isDone && access.hasVersion2)
           warnOfSkip(access, [job]);
@@ -83,18 +87,20 @@ export class Queues {
     space: queue,
   }: QueueSpace): Pick<QueueCalls, 'retry' | 'remove' | 'cancel' | 'pause' | 'resume' | 'clear'> {
     const access = this.#access;
+    const limitsOf = (options: WaitOptions | undefined): WriteLimits =>
+      access.fences.withLock(checked(options, WAIT_RULES));
     const change =
       (type: 'retry' | 'remove' | 'cancel') =>
       async (id: StoreKey, options?: WaitOptions): Promise<boolean> => {
         const operation = { type, queue, id: checkedJobId(id) };
-        const { outcome } = await this.#send(operation, checked(options, WAIT_RULES));
+        const { outcome } = await this.#send(operation, limitsOf(options));
         return access.accepted(outcome).isDone;
       };
     const pause =
       (isPaused: boolean) =>
       async (options?: WaitOptions): Promise<void> => {
         const operation = { type: 'pause', queue, isPaused } as const;
-        access.accepted((await this.#send(operation, checked(options, WAIT_RULES))).outcome);
+        access.accepted((await this.#send(operation, limitsOf(options))).outcome);
       };
     return {
       retry: change('retry'),
@@ -104,20 +110,28 @@ export class Queues {
       resume: pause(false),
       clear: async (options) => {
         const given = checked(options ?? {}, JOB_CLEAR_RULES) as JobClearOptions;
-        return access.fences.track(given.signal, this.#clear(queue, given));
+        const limits = access.fences.withLock(given);
+        return access.fences.track(limits, this.#clear(queue, given.state, limits));
       },
     };
   }
 
   async #addAwaited(job: NewJob, options: WaitOptions): Promise<{ id: string; since: number }> {
     const details = { isAwaited: true, ...job.details };
-    const { outcome, revision } = await this.#send({ type: 'add', ...job, details }, options);
+    const { outcome, revision } = await this.#send(
+      { type: 'add', ...job, details },
+      this.#access.fences.withLock(options),
+    );
     this.#access.accepted(outcome);
     return { id: job.id, since: revision };
   }
 
   /** Ends at the number of jobs that it has found, since others may add jobs faster than it removes them. */
-  async #clear(queue: string, { state, ...limits }: JobClearOptions): Promise<number> {
+  async #clear(
+    queue: string,
+    state: JobClearOptions['state'],
+    limits: WriteLimits,
+  ): Promise<number> {
     const access = this.#access;
     const found = await access.queryJobs({ type: 'status', queue }, access.deadline(limits));
     let count = 0;
@@ -138,7 +152,7 @@ export class Queues {
 
   #send<Sent extends QueueOperation>(
     operation: Sent,
-    options: WaitOptions,
+    options: WriteLimits,
   ): Promise<Result<Sent['type']>> {
     const access = this.#access;
     const length = operation.type === 'add' ? operation.data.length : 0;
@@ -149,7 +163,7 @@ export class Queues {
       await access.awaitVersion2(deadline, `a write (${callOf(operation)}) to a queue`);
       return access.sender.send(operation, deadline.rest);
     });
-    return access.fences.track(options.signal, sending);
+    return access.fences.track(options, sending);
   }
 
   #warnOfToJson(queue: string, kind: string): void {

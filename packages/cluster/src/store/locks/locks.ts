@@ -19,6 +19,7 @@ interface Request {
   readonly title: string;
   readonly lock: string;
   readonly ifFree: boolean;
+  readonly fencesWrites: boolean;
   readonly deadline: Deadline;
 }
 
@@ -45,6 +46,7 @@ export class Locks {
       title,
       lock,
       ifFree: given.ifFree === true,
+      fencesWrites: given.fencesWrites !== false,
       deadline: this.#access.deadline(given),
     };
     return this.#work.track(async (): Promise<Awaited<Result>> => {
@@ -53,7 +55,7 @@ export class Locks {
         const release = lease.use();
         try {
           const token = await this.#acquire(lease, request);
-          if (token !== undefined) return await this.#hold(lease, lock, token, work);
+          if (token !== undefined) return await this.#hold(lease, request, token, work);
         } finally {
           release();
         }
@@ -99,7 +101,7 @@ export class Locks {
 
   async #hold<Result>(
     lease: Lease,
-    lock: string,
+    { lock, fencesWrites }: Request,
     token: number,
     work: (signal: AbortSignal, fencingToken: number) => Result,
   ): Promise<Awaited<Result>> {
@@ -119,7 +121,9 @@ export class Locks {
     };
     let result: Awaited<Result>;
     try {
-      result = await work(signal, token);
+      const call = (): Result => work(signal, token);
+      const held = { signal, isLost: () => lease.isLost() };
+      result = await (fencesWrites ? fences.inside(held, call) : call());
     } catch (error) {
       await release();
       throw error;

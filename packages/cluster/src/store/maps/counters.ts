@@ -23,6 +23,8 @@ export interface Counters {
   readonly closing: CancelSignal;
   /** Makes `close` wait for a transaction, too. */
   readonly track: (write: Promise<unknown>) => void;
+  /** Runs a write on behalf of many callers, which the lock of the present one must not fence. */
+  readonly outsideLocks: <Result>(write: () => Result) => Result;
   /** Follows this process's earlier calls for the key. A client ignores `maxAgeMs`. */
   read(key: string, options: ReadOptions): Promise<Counter | undefined>;
   /** For a key that this process has just written: asks the leader only if no replica here has it. */
@@ -52,6 +54,7 @@ export function addCounters(
     clock: access.host.clock,
     closing,
     track: parts.track,
+    outsideLocks: (write) => access.fences.outside(write),
     async read(key, options) {
       const own = peekRow === undefined ? { timeoutMs: options.timeoutMs } : options;
       return counterOf(await access.onCall(calls.read(space + checkedKey(key), own)));

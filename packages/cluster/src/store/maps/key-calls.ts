@@ -49,7 +49,7 @@ export class KeyCalls {
   /** Sends a write again while an older transaction has reserved its key. */
   write<Sent extends KeyOperation>(first: Sent, options: WaitOptions): Promise<Accepted<Sent>> {
     const access = this.#access;
-    const deadline = access.deadline(options);
+    const deadline = this.#writeDeadline(options);
     let operation = first;
     const send = async (turn: Turn): Promise<Accepted<Sent> | typeof AGAIN> => {
       // Commands can pass each other, so the writes of a turn are those of one command.
@@ -67,25 +67,29 @@ export class KeyCalls {
     const writing = access.openWrites.run(length, () =>
       this.#order.run(first.key, 'write', deadline, send),
     );
-    return access.fences.track(options.signal, writing);
+    return access.fences.track(deadline, writing);
   }
 
   /** An increment that runs as an update, since its map has a schema. */
   increment(key: string, update: Update, options: WaitOptions): Promise<unknown> {
-    const deadline = this.#access.deadline(options);
+    const deadline = this.#writeDeadline(options);
     const run = (): Promise<unknown> => this.#updates.run(key, update, deadline);
     return this.#inTurn(key, update, deadline, run, (running) => running);
   }
 
   /** Begins after the earlier calls. Later ones do not wait for it, since its function may wait for them. */
   update(key: string, update: Update, options: WaitOptions): Promise<unknown> {
-    const deadline = this.#access.deadline(options);
+    const deadline = this.#writeDeadline(options);
     const begin = async (): Promise<[Promise<unknown>]> => {
       const running = this.#updates.run(key, update, deadline);
       running.catch(() => undefined);
       return [running];
     };
     return this.#inTurn(key, update, deadline, begin, async (begun) => (await begun)[0]);
+  }
+
+  #writeDeadline(options: WaitOptions): Deadline {
+    return this.#access.deadline(this.#access.fences.withLock(options));
   }
 
   #inTurn<Begun>(
@@ -106,7 +110,7 @@ export class KeyCalls {
     const writing = openWrites.run(key.length, () =>
       finish(this.#mayBlockWrites() ? begin() : this.#order.run(key, kind, deadline, work)),
     );
-    return fences.track(deadline.signal, writing);
+    return fences.track(deadline, writing);
   }
 
   /**

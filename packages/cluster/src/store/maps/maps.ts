@@ -3,6 +3,7 @@ import { ClusterError, isClusterError, refuseOption } from '../../errors.js';
 import { checkArgument, checked, WAIT_RULES } from '../../options.js';
 import type { WaitOptions } from '../../wait-options.js';
 import type { StoreAccess } from '../access/store-access.js';
+import type { WriteLimits } from '../api/deadline.js';
 import {
   CLEAR_RULES,
   checkedKey,
@@ -15,14 +16,7 @@ import {
   UPDATE_RULES,
 } from '../api/limits.js';
 import { pageOf } from '../api/pages.js';
-import type {
-  IncrementOptions,
-  ListOptions,
-  MapCalls,
-  StoreKey,
-  StoreMap,
-  Transaction,
-} from '../api/store.js';
+import type { IncrementOptions, MapCalls, StoreKey, StoreMap, Transaction } from '../api/store.js';
 import { Values } from '../api/values.js';
 import { TABLES } from '../core/keys.js';
 import { KEEP_EXPIRY, NO_EXPIRY } from '../core/map-operations.js';
@@ -98,7 +92,8 @@ export class Maps {
     const spaceOf = (map: unknown): MapSpace =>
       this.#spaces.get(map as object) ?? refuseOption('tx takes a result of store.map first');
     const around = this.#nesting.attempts();
-    const deadline = this.#access.deadline(checked(options, WAIT_RULES));
+    const { fences } = this.#access;
+    const deadline = this.#access.deadline(fences.withLock(checked(options, WAIT_RULES)));
     const running = runTransaction(
       this.#access,
       async (attempt) => {
@@ -110,7 +105,7 @@ export class Maps {
       deadline,
     );
     jobs.follow(running);
-    return this.#access.fences.track(deadline.signal, running) as Promise<Awaited<Result>>;
+    return fences.track(deadline, running) as Promise<Awaited<Result>>;
   }
 
   #readers({ space, values }: MapSpace): Pick<MapCalls, 'get' | 'ttl' | 'list'> {
@@ -164,8 +159,10 @@ export class Maps {
         return this.#calls.update(this.#target(map, key), update, given) as never;
       },
       clear: async (options) => {
+        const { fences } = this.#access;
         const given = checked(options, CLEAR_RULES);
-        return this.#access.fences.track(given.signal, this.#clear(map, given));
+        const limits = fences.withLock(given);
+        return fences.track(limits, this.#clear(map, given.prefix, limits));
       },
     };
   }
@@ -178,7 +175,8 @@ export class Maps {
 
   async #clear(
     { space }: MapSpace,
-    { prefix, ...limits }: Pick<ListOptions, 'prefix'> & WaitOptions,
+    prefix: string | undefined,
+    limits: WriteLimits,
   ): Promise<void> {
     const access = this.#access;
     let after: string | undefined;

@@ -5,8 +5,6 @@ import type { Deadline } from '../api/deadline.js';
 
 /** The commit that a call shares with others. */
 export interface SharedCommit {
-  /** The commit itself ends at this signal. */
-  readonly signal: AbortSignal | undefined;
   /** Goes on without a call that has ended. @returns false if its change may have reached the log. */
   withdraw(): boolean;
 }
@@ -35,16 +33,14 @@ export class UpdateCall {
   watchLimits(): void {
     if (this.hasEnded || this.#unwatch !== undefined) return;
     const { signal, endMs } = this.deadline;
-    const onAbort = (): void => {
-      if (this.commit?.signal !== signal) this.#giveUp();
-    };
-    const cancelTimer = this.#access.host.clock.schedule(endMs, () => this.#giveUp());
-    signal?.addEventListener('abort', onAbort);
+    const giveUp = (): void => this.#giveUp();
+    const cancelTimer = this.#access.host.clock.schedule(endMs, giveUp);
+    signal?.addEventListener('abort', giveUp);
     this.#unwatch = () => {
       cancelTimer();
-      signal?.removeEventListener('abort', onAbort);
+      signal?.removeEventListener('abort', giveUp);
     };
-    if (signal?.aborted === true) onAbort();
+    if (signal?.aborted === true) giveUp();
   }
 
   unwatchLimits(): void {

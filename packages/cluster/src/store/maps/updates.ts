@@ -114,10 +114,10 @@ export class Updates {
     return line.splice(0, end < 0 ? line.length : end).filter(({ call }) => !call.hasEnded);
   }
 
-  /** The call's signal, if it is that of a lock or a job. */
-  #fenceOf({ call }: Waiting): AbortSignal | undefined {
-    const { signal } = call.deadline;
-    return this.#access.fences.of(signal) === undefined ? undefined : signal;
+  /** The signal of the lock or the job whose fence the call carries. */
+  #fenceOf({ call: { deadline } }: Waiting): AbortSignal | undefined {
+    if (this.#access.fences.of(deadline) === undefined) return undefined;
+    return deadline.lockSignal ?? deadline.signal;
   }
 
   /** The limits of a commit. If those of its calls differ, it lasts until the last one has left. */
@@ -130,18 +130,21 @@ export class Updates {
       return first.call.deadline;
     }
     const allLeft = new AbortController();
-    const signal = this.#fenceOf(first) ?? allLeft.signal;
     const withdraw = (): boolean => {
       const isWithdrawn = withdrawRun();
       if (calls.every(({ call }) => call.hasEnded)) allLeft.abort();
       return isWithdrawn;
     };
     for (const { call } of calls) {
-      call.commit = { signal, withdraw };
+      call.commit = { withdraw };
       call.watchLimits();
     }
     const timeoutMs = Math.ceil(Math.max(1, ...calls.map(({ call }) => call.deadline.leftMs)));
-    return this.#access.deadline({ timeoutMs, signal });
+    return this.#access.deadline({
+      timeoutMs,
+      signal: allLeft.signal,
+      lockSignal: this.#fenceOf(first),
+    });
   }
 
   async #commit(key: string, calls: Waiting[], onPromise: (at: number) => void): Promise<void> {

@@ -1,7 +1,7 @@
 import { ClusterError } from '../../errors.js';
 import type { Submission } from '../../node/group/submitter.js';
 import { abortedError } from '../../node/waiting.js';
-import type { WaitOptions } from '../../wait-options.js';
+import type { WriteLimits } from '../api/deadline.js';
 import { OPERATION_BYTES_MAX } from '../api/limits.js';
 import type { Operation } from '../core/commands.js';
 import { decodeOutcome, encodeOperation, type OutcomeOf } from '../core/log-format.js';
@@ -26,7 +26,7 @@ export interface Sending<Type extends Operation['type']> {
   readonly batch: Pick<Batch, 'isOpen' | 'ended' | 'withdraw'>;
 }
 
-export interface SendOptions extends WaitOptions {
+export interface SendOptions extends WriteLimits {
   /** Counts instead of this member's bound, for the whole command. The operation is sent alone. */
   readonly bytesMax?: number | undefined;
 }
@@ -75,7 +75,7 @@ export class Sender {
     const { signal, bytesMax } = options;
     if (signal?.aborted === true) throw abortedError(signal);
     const isFenced = this.#route.hasFences && operation.type !== 'sweep';
-    const text = encodeOperation(operation, isFenced ? this.#fences.of(signal) : undefined);
+    const text = encodeOperation(operation, isFenced ? this.#fences.of(options) : undefined);
     if (3 * text.length > OPERATION_BYTES_MAX) checkSize(text);
     if (bytesMax !== undefined && this.#batch !== undefined) this.#batch.isOpen = false;
     const batch = this.#batch?.isOpen === true ? this.#batch : this.#open(bytesMax);
@@ -87,7 +87,7 @@ export class Sender {
         options,
         resolve: (encoded, revision) => {
           const outcome = decodeOutcome(type, encoded);
-          if (signal && outcome.refusal === 'not-held') this.#fences.noteRefusal(signal);
+          if (outcome.refusal === 'not-held') this.#fences.noteRefusal(options);
           resolve({ outcome, revision });
         },
         reject,

@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import { pick, randomBelow } from '@konsul/runtime/internal';
 import { z } from 'zod';
 
@@ -210,13 +211,14 @@ export class Callers {
       this.holds.push(hold);
       signal.addEventListener('abort', end);
       const write = () => {
+        const limits = pick(rng, [{ signal }, {}, { signal: new AbortController().signal }]);
         const writing = pick(rng, [true, false])
-          ? guarded.set(token, true, { signal })
-          : store.transaction((tx) => tx.set(guarded, token, true), { signal });
+          ? guarded.set(token, true, limits)
+          : store.transaction((tx) => tx.set(guarded, token, true), limits);
         return writing.catch(() => undefined);
       };
       hold.seen = await guarded.list({ signal }).catch(() => undefined);
-      if (call.hold !== undefined) await call.hold(write);
+      if (call.hold !== undefined) await call.hold(AsyncResource.bind(write));
       else await pause(pick(rng, [50, 50, 1_500])).then(write);
       end();
       hold.returnedAtMs = this.#nowMs();
