@@ -122,9 +122,12 @@ export interface JobInfo<Data = unknown> {
 export interface JobListOptions extends WaitOptions {
   /** Default: all, in the order running, waiting, delayed, failed, done. */
   readonly state?: JobState | undefined;
-  /** The `cursor` of the last job of the previous page. */
+  /** The `cursor` of the last job of the previous page; undefined for the first page. */
   readonly after?: string | undefined;
-  /** Default 1,000; at most 100,000. */
+  /**
+   * Default 1,000 beside `after`; at most 100,000. Without both options, a list has all jobs, and fails
+   * with `TOO_LARGE` from 100,000 on.
+   */
   readonly limit?: number | undefined;
 }
 
@@ -182,7 +185,7 @@ export interface QueueCalls<Input = unknown> {
   result<Result = unknown>(id: StoreKey, options?: WaitOptions): Promise<Result>;
   get(id: StoreKey, options?: WaitOptions): Promise<JobInfo<Input> | undefined>;
   /**
-   * One page of jobs: waiting and delayed ones in the order in which they will run, running ones by their
+   * The jobs, or a page of them: waiting and delayed ones in the order in which they will run, running ones by their
    * start, and ended ones newest first. A page that is shorter than `limit` is the last. A long page is
    * read in steps, so it may lack or repeat a job that changes meanwhile.
    */

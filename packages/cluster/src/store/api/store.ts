@@ -95,7 +95,7 @@ export interface MapCalls<Input = unknown, Output = Input> {
     change: (value: Input | undefined) => Result | Promise<Result>,
     options?: ExpiryOptions & WaitOptions,
   ): Promise<Result>;
-  /** One page of entries, all from one moment. A page that is shorter than `limit` is the last. */
+  /** The entries, or a page of them, all from one moment. A page that is shorter than `limit` is the last. */
   list(options?: ListOptions & WaitOptions): Promise<[key: string, value: Output][]>;
   /** Deletes all keys, or those with a prefix, page by page. `timeoutMs` counts for each step. */
   clear(options?: Pick<ListOptions, 'prefix'> & WaitOptions): Promise<void>;

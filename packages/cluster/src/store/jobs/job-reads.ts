@@ -1,8 +1,8 @@
 import { refuseOption } from '../../errors.js';
 import { checked, WAIT_RULES } from '../../options.js';
 import type { StoreAccess } from '../access/store-access.js';
-import { DEFAULT_PAGE_LENGTH, LIST_RULES } from '../api/limits.js';
-import { pageOf } from '../api/pages.js';
+import { LIST_RULES } from '../api/limits.js';
+import { limitOf, pageOf, uncut } from '../api/pages.js';
 import type { JobInfo, JobListOptions, QueueCalls } from '../api/queue.js';
 import { storedValue } from '../api/values.js';
 import { LINES, type Line, type Place } from '../core/jobs/lines.js';
@@ -32,7 +32,7 @@ export function jobReads(
     async failed(options) {
       const given = checked(options, LIST_RULES);
       const space = TABLES.failed + queue;
-      return access.readPage(pageOf(space, given), given, {
+      const jobs = await access.readPage(pageOf(space, given), given, {
         relatedKey: ({ key }) => TABLES.jobs + queue + key.slice(space.length),
         convert({ key, value }, job) {
           const id = key.slice(space.length);
@@ -42,6 +42,7 @@ export function jobReads(
           return { id, data: storedValue(job?.value), attempt, error };
         },
       });
+      return uncut(jobs, given);
     },
     async counts(options) {
       const prefixes = COUNTED.map((table) => table + queue);
@@ -58,7 +59,8 @@ async function listJobs(
   queue: string,
   options: JobListOptions,
 ): Promise<JobInfo[]> {
-  const { state, limit = DEFAULT_PAGE_LENGTH } = options;
+  const { state } = options;
+  const limit = limitOf(options);
   const deadline = access.deadline(options);
   const all = state === undefined ? JOB_STATES : [state];
   const infos: JobInfo[] = [];
@@ -69,7 +71,7 @@ async function listJobs(
     const page = { states: all.slice(first), after, limit: limit - infos.length };
     const { jobs, isCut } = await access.queryJobs({ type: 'list', queue, ...page }, deadline);
     infos.push(...jobs.map(infoOf));
-    if (!isCut) return infos;
+    if (!isCut) return uncut(infos, options);
   }
 }
 

@@ -8,7 +8,7 @@ import {
   EXPIRY_RULES,
   PAGE_RULES,
 } from '../api/limits.js';
-import { pageOf } from '../api/pages.js';
+import { pageOf, uncut } from '../api/pages.js';
 import type { ListOptions, Transaction } from '../api/store.js';
 import { storedValue, type Values } from '../api/values.js';
 import type { WriteRoom } from '../bounds/open-writes.js';
@@ -218,9 +218,9 @@ export class Attempt {
     }
     for (const { key, value } of this.writes.values())
       if (value !== null && key.startsWith(prefix) && key > after) found.set(key, value);
-    return [...found.keys()]
-      .sort()
-      .slice(0, limit)
-      .map((key) => [key.slice(space.length), storedValue(found.get(key))]);
+    return uncut([...found.keys()].sort().slice(0, limit), options).map((key) => [
+      key.slice(space.length),
+      storedValue(found.get(key)),
+    ]);
   }
 }

@@ -15,7 +15,7 @@ import {
   SET_RULES,
   UPDATE_RULES,
 } from '../api/limits.js';
-import { pageOf } from '../api/pages.js';
+import { pageOf, uncut } from '../api/pages.js';
 import type { IncrementOptions, MapCalls, StoreKey, StoreMap, Transaction } from '../api/store.js';
 import { Values } from '../api/values.js';
 import { TABLES } from '../core/keys.js';
@@ -121,9 +121,10 @@ export class Maps {
       },
       list: async (options) => {
         const given = checked(options, LIST_RULES);
-        return access.readPage(pageOf(space, given), given, {
+        const entries = await access.readPage<[string, unknown]>(pageOf(space, given), given, {
           convert: ({ key, value }) => [key.slice(space.length), values.output(value)],
         });
+        return uncut(entries, given);
       },
     };
   }
