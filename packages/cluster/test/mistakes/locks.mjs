@@ -107,15 +107,15 @@ export const mistakes = [
   {
     name: 'the clearing of a queue has no fence',
     file: 'store/jobs/queues.ts',
-    text: 'const limits = access.fences.withLock(given);',
-    replacement: 'const limits = given;',
+    text: 'given.state, limits)',
+    replacement: 'given.state, given)',
     test: 'test/safety/locks.test.ts',
   },
   {
-    name: 'an awaited job is added without a fence',
+    name: 'a job is added without a fence',
     file: 'store/jobs/queues.ts',
-    text: 'this.#access.fences.withLock(options)',
-    replacement: 'options',
+    text: 'return this.#addOnce(job, limits);',
+    replacement: 'return this.#addOnce(job, given);',
     test: 'test/safety/locks.test.ts',
   },
   {

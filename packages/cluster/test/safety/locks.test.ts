@@ -69,6 +69,7 @@ function everyWrite(store, options?) {
     map.clear(options),
     store.transaction((tx) => tx.set(map, 'k', 1), options),
     queue.add(1, options),
+    queue.add(1, { id: 'id', ...options }),
     queue.run(1, options),
     queue.retry('id', options),
     queue.remove('id', options),
@@ -89,7 +90,7 @@ test.each([
   ['a signal of its own', { signal: new AbortController().signal }],
 ])('every kind of write with %s is fenced', async (_, options) => {
   const { code, result, value } = await afterLoss((holder) => everyWrite(holder, options));
-  expect([code, result, value]).toEqual(['LEASE_LOST', Array(15).fill('LEASE_LOST'), 100]);
+  expect([code, result, value]).toEqual(['LEASE_LOST', Array(16).fill('LEASE_LOST'), 100]);
 });
 
 test('the clearing of a queue is fenced', async () => {

@@ -165,7 +165,8 @@ describe.each(['member', 'client'])('at a %s', (role) => {
       await order('a');
       expect(linesWith(sim, 'is not added')).toEqual([]);
       await queue.cancel('a');
-      await (role === 'member' ? order('a') : queue.add(0, { id: 'a' }));
+      const skip = { ifExists: 'skip' };
+      await (role === 'member' ? order('a', skip) : queue.add(0, { id: 'a', ...skip }));
       expect(linesWith(sim, 'is not added')).toMatchObject([{ queue: 'q', id: 'a' }]);
       expect(await map.get('count')).toBe(role === 'member' ? 4 : 3);
     });

@@ -34,9 +34,10 @@ export interface JobOptions extends RunOptions {
   /** At most 4,096 characters. Default: a random one. */
   readonly id?: StoreKey | undefined;
   /**
-   * The rule for an id whose job is not done. `skip`, the default, adds nothing, and `throw` fails with
-   * `EXISTS`. `replace` renews the data, the options and the attempts. If the job runs, the newest
-   * replacement follows that run, instead of its retries.
+   * The rule for an id whose job is not done. `skip` adds nothing, and `throw` fails with `EXISTS`.
+   * `replace` renews the data, the options and the attempts. If the job runs, the newest replacement
+   * follows that run, instead of its retries. Default: `replace` if the job has failed or is cancelled,
+   * and otherwise `skip`.
    */
   readonly ifExists?: 'skip' | 'replace' | 'throw' | undefined;
   /** A 32-bit integer; default 0. Among the jobs that are due, the lowest runs first. */

@@ -4,12 +4,14 @@ import { checked, WAIT_RULES } from '../../options.js';
 import type { Schema } from '../../schema.js';
 import type { WaitOptions } from '../../wait-options.js';
 import type { StoreAccess } from '../access/store-access.js';
-import type { WriteLimits } from '../api/deadline.js';
+import type { Deadline, WriteLimits } from '../api/deadline.js';
 import type { StoreKey } from '../api/key-types.js';
 import type { AddOptions, JobClearOptions, Queue, QueueCalls } from '../api/queue.js';
-import { needsVersion2 } from '../core/commands.js';
+import { needsVersion2, type Operation } from '../core/commands.js';
 import type { NewJob, QueueOperation } from '../core/jobs/operations.js';
+import type { Row } from '../core/rows.js';
 import type { Result } from '../sending/sender.js';
+import { failedRowOf, recordKeysOf, replacesFailed, replacing } from './failed-job.js';
 import { ADD_RULES, checkedJobId, JOB_CLEAR_RULES } from './job-options.js';
 import { jobReads } from './job-reads.js';
 import { awaitResult } from './job-result.js';
@@ -17,6 +19,12 @@ import { QueueSpace, warnOfSkip } from './queue-space.js';
 
 /** Makes the call `work` of a queue. */
 export type WorkOf = (queue: QueueSpace) => Queue['work'];
+
+interface Addition {
+  /** False if the job is skipped, since one with its id runs or has failed. */
+  readonly isDone: boolean;
+  readonly revision: number;
+}
 
 /** A program may have a queue for each of its customers. */
 const WARNED_COUNT_MAX = 1_000;
@@ -60,20 +68,18 @@ export class Queues {
       add: async (data, options) => {
         const given = checkedAdd(data, options);
         const job = own.newJob(data, given);
-        const { outcome } = await this.#send(
-          { type: 'add', ...job },
-          access.fences.withLock(given),
-        );
+        const { isDone } = await this.#add(job, given);
         // Version 1 does not tell the state of the job that has the id.
-        if (!access.accepted(outcome, own.space).isDone && access.hasVersion2)
-          warnOfSkip(access, [job]);
+        if (!isDone && access.hasVersion2) warnOfSkip(access, [job]);
         return job.id;
       },
       run: async (data, options) => {
         const startMs = clock.nowMs();
         const given = checkedAdd(data, options);
-        const { id, since } = await this.#addAwaited(own.newJob(data, given), given);
-        const wait = { id, since, startMs, isAlone: given.id === undefined };
+        const job = own.newJob(data, given);
+        const details = { isAwaited: true, ...job.details };
+        const { revision } = await this.#add({ ...job, details }, given);
+        const wait = { id: job.id, since: revision, startMs, isAlone: given.id === undefined };
         return awaitResult(waiter, wait, given).catch(afterEffect) as never;
       },
       result: async (id, options) => {
@@ -116,14 +122,39 @@ export class Queues {
     };
   }
 
-  async #addAwaited(job: NewJob, options: WaitOptions): Promise<{ id: string; since: number }> {
-    const details = { isAwaited: true, ...job.details };
-    const { outcome, revision } = await this.#send(
-      { type: 'add', ...job, details },
-      this.#access.fences.withLock(options),
-    );
-    this.#access.accepted(outcome);
-    return { id: job.id, since: revision };
+  #add(job: NewJob, given: AddOptions): Promise<Addition> {
+    const access = this.#access;
+    const limits = access.fences.withLock(given);
+    if (!replacesFailed(given)) return this.#addOnce(job, limits);
+    return access.fences.track(limits, this.#addOverFailed(job, access.deadline(limits)));
+  }
+
+  async #addOnce(job: NewJob, limits: WriteLimits): Promise<Addition> {
+    const { outcome, revision } = await this.#send({ type: 'add', ...job }, limits);
+    return { isDone: this.#access.accepted(outcome, job.queue).isDone, revision };
+  }
+
+  /** Begins again if the old job changes between two steps. */
+  async #addOverFailed(job: NewJob, deadline: Deadline): Promise<Addition> {
+    const access = this.#access;
+    for (;;) {
+      const added = await this.#addOnce(job, deadline.rest);
+      if (added.isDone || !access.hasVersion2) return added;
+      const rows = await Promise.all(
+        recordKeysOf(job).map((key) => access.readRow(key, deadline.rest)),
+      );
+      const failed = failedRowOf(job, rows);
+      if (failed !== undefined) {
+        const { outcome, revision } = await access.sender.send(
+          replacement(job, failed),
+          deadline.rest,
+        );
+        if (outcome.refusal !== 'conflict') return { ...access.accepted(outcome), revision };
+      }
+      // A job that is gone may have been a failed one. The caller of `run` learns how it has ended.
+      else if (rows.some((row) => row !== undefined) || job.details?.isAwaited) return added;
+      deadline.check('the job is not added', 'the job with its id keeps changing');
+    }
   }
 
   /** Ends at the number of jobs that it has found, since others may add jobs faster than it removes them. */
@@ -172,6 +203,17 @@ export class Queues {
     const message = `a job holds ${kind}, of which only the result of toJSON is stored`;
     this.#access.host.logger.warn(message, { queue });
   }
+}
+
+/** Adds a job in place of another, unless that one's row has changed. */
+function replacement(job: NewJob, { key, index }: Row): Operation & { readonly type: 'commit' } {
+  const reads = { keys: [{ key, revision: index }], ranges: [], untilMs: null };
+  const jobs = { finishes: [], adds: [replacing(job)] };
+  return {
+    type: 'commit',
+    ticket: 0,
+    commit: { writes: [], dropped: [], reserveMs: 0, jobs, ...reads },
+  };
 }
 
 /** Names the program's call in a message. */

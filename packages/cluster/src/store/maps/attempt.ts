@@ -15,6 +15,7 @@ import type { WriteRoom } from '../bounds/open-writes.js';
 import type { Finish, JobChanges, NewJob } from '../core/jobs/operations.js';
 import { KEEP_EXPIRY, NO_EXPIRY, type Reads, type Write } from '../core/map-operations.js';
 import { keyReservation, rangeReservation } from '../core/reservations.js';
+import { failedRowOf, recordKeysOf, replacing } from '../jobs/failed-job.js';
 
 /** The keys and values of one map. */
 export interface MapSpace {
@@ -57,6 +58,10 @@ export class Attempt {
   readonly #keys = new Map<string, number>();
   readonly #prefixes = new Set<string>();
   #jobs: { finishes: Finish[]; readonly adds: NewJob[] } | undefined;
+  /** The new jobs that replace a failed one with their id. */
+  readonly #overFailed = new Set<NewJob>();
+  /** The revisions of the rows by which that was decided. They do not count as the program's reads. */
+  readonly #jobKeys = new Map<string, number>();
   #untilMs: number | null = null;
 
   constructor(view: TransactionView, room: WriteRoom, hasReservations: boolean) {
@@ -67,12 +72,16 @@ export class Attempt {
 
   get reads(): Reads {
     const ranges = [...this.#prefixes].map((prefix) => this.#view.range(prefix));
-    const keys = [...this.#keys].map(([key, revision]) => ({ key, revision }));
+    const keys = [...this.#keys, ...this.#jobKeys].map(([key, revision]) => ({ key, revision }));
     return { keys, ranges, untilMs: this.#untilMs };
   }
 
   get jobs(): JobChanges | undefined {
     return this.#jobs;
+  }
+
+  get readCount(): number {
+    return this.#keys.size + this.#prefixes.size;
   }
 
   get writeCount(): number {
@@ -128,11 +137,34 @@ export class Attempt {
     });
   }
 
-  addJob(job: NewJob): void {
+  addJob(job: NewJob, replacesFailed: boolean): void {
     this.#checkOpen();
     this.#hold(job.id.length + job.data.length);
     this.#jobs ??= { finishes: [], adds: [] };
     this.#jobs.adds.push(job);
+    if (replacesFailed) this.#overFailed.add(job);
+  }
+
+  /** Call it after the function, so that a client fetches the rows of all jobs at once. */
+  async replaceFailedJobs(): Promise<void> {
+    if (this.#overFailed.size === 0) return;
+    await this.#view.load([...this.#overFailed].flatMap(recordKeysOf));
+    const adds = this.#jobs?.adds ?? [];
+    // A later job with the same id meets the first one, which has not failed.
+    const seen = new Set<string>();
+    for (const [at, job] of adds.entries()) {
+      const keys = recordKeysOf(job);
+      const [failedKey] = keys;
+      if (this.#overFailed.has(job) && !seen.has(failedKey)) {
+        const failed = failedRowOf(
+          job,
+          keys.map((key) => this.#view.row(key)),
+        );
+        this.#jobKeys.set(failed?.key ?? failedKey, failed?.index ?? 0);
+        if (failed !== undefined) adds[at] = replacing(job);
+      }
+      seen.add(failedKey);
+    }
   }
 
   /** The last finish of a run counts. */

@@ -100,6 +100,7 @@ export class Maps {
         const tx = attempt.transaction(spaceOf, jobs.callsOf(attempt));
         const result = await this.#nesting.call(attempt, work, tx);
         for (const key of attempt.writes.keys()) checkWrite(key, around);
+        if (attempt.jobs !== undefined) await attempt.replaceFailedJobs();
         return result;
       },
       deadline,

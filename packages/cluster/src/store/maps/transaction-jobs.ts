@@ -1,5 +1,6 @@
 import { checked } from '../../options.js';
 import type { Transaction } from '../api/store.js';
+import { replacesFailed } from '../jobs/failed-job.js';
 import { JOB_RULES } from '../jobs/job-options.js';
 import { type JobRun, runOf } from '../jobs/job-run.js';
 import type { Queues } from '../jobs/queues.js';
@@ -21,8 +22,9 @@ export class TransactionJobs {
     this.#last = attempt;
     return {
       add: (queue, data, options) => {
-        const job = this.#queues.spaceOf(queue).newJob(data, checked(options, JOB_RULES));
-        attempt.addJob(job);
+        const given = checked(options, JOB_RULES);
+        const job = this.#queues.spaceOf(queue).newJob(data, given);
+        attempt.addJob(job, replacesFailed(given));
         return job.id;
       },
       finish: (job, result) => {

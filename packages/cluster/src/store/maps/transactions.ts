@@ -136,7 +136,7 @@ class RunningTransaction {
   async #commit(attempt: Attempt): Promise<boolean> {
     const [access, deadline, place] = [this.#access, this.#deadline, this.#place];
     const { reads, jobs } = attempt;
-    checkCounts(attempt, reads);
+    checkCounts(attempt);
     if (jobs !== undefined && !access.hasVersion2)
       await place.limit(access.awaitVersion2(deadline, 'a job in a transaction'), RESERVE_MS_MIN);
     const names = attempt.changedReads;
@@ -210,8 +210,7 @@ function reserveMsOf(attemptMs: number): number {
   return Math.ceil(Math.min(RESERVE_MS_MAX, RESERVE_MS_MIN + 2 * attemptMs));
 }
 
-function checkCounts({ writeCount }: Attempt, { keys, ranges }: Reads): void {
-  const readCount = keys.length + ranges.length;
+function checkCounts({ readCount, writeCount }: Attempt): void {
   if (Math.max(readCount, writeCount) <= TRANSACTION_KEY_COUNT_MAX) return;
   const counts = `reads ${readCount} keys or lists, and writes ${writeCount} keys or jobs`;
   const detail = `the transaction ${counts}; the limit is ${TRANSACTION_KEY_COUNT_MAX} of each`;

@@ -48,7 +48,7 @@ export class Steered extends Workload {
 
   add(queue, call) {
     call.id = pick(this.rng, IDS);
-    const ifExists = pick(this.rng, ['skip', 'replace', 'throw']);
+    const ifExists = pick(this.rng, ['skip', 'replace', 'throw', undefined]);
     const options = { id: call.id, ifExists, delayMs: pick(this.rng, [0, 0, 2_000]) };
     return queue.add(call.number, { ...options, keepFailed: KEEP, ...call.limits });
   }
