@@ -42,7 +42,8 @@ app.post('/logout', async (req, res) => {
 app.get('/me', async (req) => ({ user: req.session.user ?? null }));
 
 // A cache. The random price stands for a slow query.
-const prices = createCache({ stores: [new Keyv({ store: keyvStore(store) })], ttl: HOUR_MS }); // cluster
+const cache = new Keyv({ store: keyvStore(store, { bytesMax: 2 ** 26 }) }); // cluster
+const prices = createCache({ stores: [cache], ttl: HOUR_MS });
 app.get('/prices/:item', async ({ params: { item } }) => ({
   price: await prices.wrap(item, () => randomInt(1e9)),
 }));

@@ -63,7 +63,8 @@ app.get('/prices/:item', async ({ params: { item } }, res) => {
 });
 
 // A rate limit for each client, over all processes.
-const limit = rateLimit({ store: rateLimitStore(store), windowMs: HOUR_MS, limit: 20 }); // cluster
+const searches = rateLimitStore(store, { name: 'limits' }); // cluster
+const limit = rateLimit({ store: searches, windowMs: HOUR_MS, limit: 20 });
 app.get('/search', limit, (_, res) => res.json([]));
 
 // Jobs. Any process confirms an order, to the browsers of all.

@@ -38,7 +38,9 @@ await queue.add(own);
 const tick = (at) => runs.increment(`tick ${at.getTime()}`);
 store.schedule('second', '* * * * * *', tick, { timeZone: 'Europe/Berlin' });
 
-const [sessions, cache, limits] = [sessionStore(store), keyvStore(store), rateLimitStore(store)];
+const sessions = sessionStore(store);
+const cache = keyvStore(store, { bytesMax: 2 ** 20 });
+const limits = rateLimitStore(store, { name: 'limits' });
 limits.init({ windowMs: 3_600_000 });
 await promisify(sessions.set)(own, { user: own });
 await cache.set(own, own);

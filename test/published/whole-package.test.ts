@@ -35,7 +35,7 @@ const { keyvStore } = await import('konsul/cluster/keyv');
 const cluster = await startPrivateCluster();
 const store = await cluster.openStore({ directory: 'data', expect: 1 });
 store.schedule('daily', '0 0 * * *', () => undefined);
-const isStored = await keyvStore(store).set('key', 'value');
+const isStored = await keyvStore(store, { bytesMax: 2 ** 20 }).set('key', 'value');
 await cluster.close();
 console.log(typeof createSerf, typeof startAgent, Object.keys(testing).length > 0, isStored);
 `;

@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import { type OptionRules, option } from '@konsul/runtime/internal';
-import { isClusterError, reasonOf } from '../errors.js';
+import { isClusterError, reasonOf, refuseOption } from '../errors.js';
 import { checked } from '../options.js';
 import { type AdapterTimeout, limitsOf, logOf, timeoutRule } from '../store/adapter-parts.js';
 import { checkStore, DURATION_MS_MAX } from '../store/api/limits.js';
@@ -19,9 +19,9 @@ export interface KeyvStoreOptions extends AdapterTimeout {
   readonly name?: string | undefined;
   /**
    * The memory of the map, at which it evicts the keys that expire first. All adapters with one `name`
-   * share that room. Default: no eviction.
+   * share that room. With `Infinity` no key is evicted, and the map can fill the store.
    */
-  readonly bytesMax?: number | string | undefined;
+  readonly bytesMax: number | string;
   /**
    * `get` and `has` read this member's copy, so a change by another process may take this long to show.
    * Default 0.
@@ -29,7 +29,11 @@ export interface KeyvStoreOptions extends AdapterTimeout {
   readonly maxAgeMs?: number | string | undefined;
 }
 
-const RULES: OptionRules<KeyvStoreOptions> = {
+const NO_BOUND =
+  'keyvStore needs the option bytesMax. For a cache, add bytesMax: 64 * 2 ** 20, at which it evicts keys. ' +
+  'If no key may be evicted, add bytesMax: Infinity; the map can then fill the store, which refuses all new data';
+
+const RULES: OptionRules<Partial<KeyvStoreOptions>> = {
   required: {},
   optional: {
     name: option.text,
@@ -152,15 +156,17 @@ export class KeyvStore extends EventEmitter {
  *
  * @example
  * ```ts
- * const cache = new Keyv({ store: keyvStore(store), ttl: 60_000 });
+ * const cache = new Keyv({ store: keyvStore(store, { bytesMax: 64 * 2 ** 20 }), ttl: 60_000 });
  * ```
  */
-export function keyvStore(store: StoreCalls, options?: KeyvStoreOptions): KeyvStore {
+export function keyvStore(store: StoreCalls, options: KeyvStoreOptions): KeyvStore {
   checkStore(store);
   const given = checked(options, RULES);
   const { name = 'keyv', bytesMax } = given;
+  if (String(bytesMax ?? '').trim() === '') refuseOption(NO_BOUND);
+  const bound = Number(bytesMax) === Infinity ? {} : { bytesMax };
   const log = logOf(store);
-  return new KeyvStore(store.map(name, { bytesMax }), {
+  return new KeyvStore(store.map(name, bound), {
     limits: limitsOf(given),
     maxAgeMs: Number(given.maxAgeMs ?? 0),
     // Keyv hides errors from a program that has no listener for them.

@@ -14,9 +14,9 @@ import { WriteBehind } from './write-behind.js';
 export interface RateLimitStoreOptions extends AdapterTimeout {
   /**
    * The name of the map. Limiters with one name and one `windowMs` share their counts, so give each
-   * of those a name of its own. Default `limits`.
+   * limiter a name of its own, which is the same in all processes.
    */
-  readonly name?: string | undefined;
+  readonly name: string;
   /**
    * Each process answers up to this many requests of a client before it has written their count. So
    * in one window, a client can pass the limit by this number for each process that it reaches.
@@ -43,7 +43,11 @@ export interface RateLimitStore {
   resetAll(): Promise<void>;
 }
 
-const RULES: OptionRules<RateLimitStoreOptions> = {
+const NO_NAME =
+  "rateLimitStore needs the option name, since limiters with one name and one window share their counts. Give each limiter its own, such as name: 'logins'. " +
+  "The counts of release 0.10 are under name: 'limits'";
+
+const RULES: OptionRules<Partial<RateLimitStoreOptions>> = {
   required: {},
   optional: {
     name: option.text,
@@ -57,13 +61,13 @@ const RULES: OptionRules<RateLimitStoreOptions> = {
  *
  * @example
  * ```ts
- * app.use(rateLimit({ windowMs: 60_000, limit: 100, store: rateLimitStore(store) }));
+ * app.use(rateLimit({ windowMs: 60_000, limit: 100, store: rateLimitStore(store, { name: 'api' }) }));
  * ```
  */
-export function rateLimitStore(store: StoreCalls, options?: RateLimitStoreOptions): RateLimitStore {
+export function rateLimitStore(store: StoreCalls, options: RateLimitStoreOptions): RateLimitStore {
   checkStore(store);
   const given = checked(options, RULES);
-  const { name = 'limits' } = given;
+  const name = given.name ?? refuseOption(NO_NAME);
   const log = logOf(store);
   const counts = countsOf(store.map<number>(name), given, (error) => {
     const fields = { map: name, reason: reasonOf(error) };
@@ -104,7 +108,7 @@ export function rateLimitStore(store: StoreCalls, options?: RateLimitStoreOption
 
 function countsOf(
   map: MapCalls<number>,
-  options: RateLimitStoreOptions,
+  options: Partial<RateLimitStoreOptions>,
   onFailure: (error: unknown) => void,
 ): Counts {
   const limits = limitsOf(options);

@@ -18,7 +18,7 @@ describe.each([
   ['Keyv 6', Keyv6],
 ])('%s', (_, Keyv) => {
   const open = (name: string, namespace = 'own') =>
-    new Keyv({ store: keyvStore(store, { name }), namespace });
+    new Keyv({ store: keyvStore(store, { name, bytesMax: Infinity }), namespace });
 
   test('keeps, finds and deletes values, one by one and together', async () => {
     const cache = open(newName());
@@ -68,7 +68,10 @@ describe.each([
 ])('the stored values of %s', (_, Keyv) => {
   function open() {
     const name = newName();
-    const cache = new Keyv({ store: keyvStore(store, { name }), namespace: 'own' });
+    const cache = new Keyv({
+      store: keyvStore(store, { name, bytesMax: Infinity }),
+      namespace: 'own',
+    });
     return { cache: cache.on('error', () => undefined), name };
   }
   const rows = (count) => Array(count).fill({ a: 'b', c: '"' });
@@ -105,7 +108,7 @@ describe.each([
 });
 
 test('a refused value does not remove a later one', async () => {
-  const adapter = keyvStore(store, { name: newName() });
+  const adapter = keyvStore(store, { name: newName(), bytesMax: Infinity });
   const writes = [adapter.set('a', 'x'.repeat(2 ** 20)), adapter.set('a', 'later')];
   const ends = await Promise.allSettled(writes);
   expect(ends).toMatchObject([{ reason: { code: 'TOO_LARGE' } }, { value: true }]);
@@ -113,13 +116,16 @@ test('a refused value does not remove a later one', async () => {
 });
 
 test('a Keyv that does not serialize keeps the types of its values', async () => {
-  const cache = new Keyv6({ store: keyvStore(store, { name: newName() }), serialization: false });
+  const cache = new Keyv6({
+    store: keyvStore(store, { name: newName(), bytesMax: Infinity }),
+    serialization: false,
+  });
   await cache.set('a', new Set([1n]));
   expect(await cache.get('a')).toEqual(new Set([1n]));
 });
 
 test('deleteMany tells which keys existed, and a time that has passed ends a value', async () => {
-  const adapter = keyvStore(store, { name: newName() });
+  const adapter = keyvStore(store, { name: newName(), bytesMax: Infinity });
   await adapter.set('a', '1');
   expect(await adapter.deleteMany(['none', 'a'])).toEqual([false, true]);
   expect(await adapter.deleteMany(['none', 'a'])).toBe(false);
@@ -139,8 +145,18 @@ test('a cache with bytesMax evicts the values that expire first', async () => {
 });
 
 test('a value may have 1 MiB of JSON', async () => {
-  const cache = new Keyv5({ store: keyvStore(store, { name: newName() }) });
+  const cache = new Keyv5({ store: keyvStore(store, { name: newName(), bytesMax: Infinity }) });
   const large = `"a":"${'b'.repeat(90)}",`.repeat(10_350);
   expect(JSON.stringify(large).length).toBeGreaterThan(1_040_000);
   expect([await cache.set('a', large), (await cache.get('a')) === large]).toEqual([true, true]);
+});
+
+test.each([undefined, {}, { bytesMax: '' }])('bytesMax is required: %j', (options) => {
+  expect(() => keyvStore(store, options)).toThrow(/bytesMax: 64 \* 2 \*\* 20.*bytesMax: Infinity/);
+});
+
+test('bytesMax may be Infinity from the environment', async () => {
+  const adapter = keyvStore(store, { name: newName(), bytesMax: 'Infinity' });
+  await adapter.set('setting', 'kept');
+  expect(await adapter.get('setting')).toBe('kept');
 });

@@ -11,8 +11,8 @@ test('without a majority, each call of an adapter ends after its timeoutMs', asy
   const [{ store }, ...others] = sim.running();
   for (const { name } of others) sim.world.crash(name);
   await sim.sleep(1_000);
-  const limits = rateLimitStore(store, { timeoutMs: '200' });
-  const cache = keyvStore(store, { timeoutMs: 200 });
+  const limits = rateLimitStore(store, { name: 'limits', timeoutMs: '200' });
+  const cache = keyvStore(store, { bytesMax: Infinity, timeoutMs: 200 });
   const sessions = sessionStore(store, { timeoutMs: 200 });
   const sessionCalls = [
     ['get', 'a'],
@@ -45,11 +45,15 @@ test('without a majority, each call of an adapter ends after its timeoutMs', asy
   ]);
 });
 
-test.each([keyvStore, rateLimitStore, sessionStore])('%o names a wrong argument', (adapter) => {
+test.each([
+  [keyvStore, { bytesMax: Infinity }],
+  [rateLimitStore, { name: 'limits' }],
+  [sessionStore, {}],
+])('%o names a wrong argument', (adapter, required) => {
   const store = { map: () => ({}), transaction() {} };
   expect(() => adapter(Promise.resolve(store))).toThrow('await cluster.openStore');
   expect(() => adapter({})).toThrow('store');
-  expect(() => adapter(store, { timeoutMs: '' })).not.toThrow();
+  expect(() => adapter(store, { timeoutMs: '', ...required })).not.toThrow();
   for (const timeoutMs of ['1s', 0])
-    expect(() => adapter(store, { timeoutMs })).toThrow('timeoutMs');
+    expect(() => adapter(store, { timeoutMs, ...required })).toThrow('timeoutMs');
 });

@@ -70,7 +70,11 @@ test('two clients share a cache of Keyv', async () => {
 test('two clients share an exact rate limit', async () => {
   const servers = await Promise.all(
     clients.map((client) => {
-      const limit = rateLimit({ store: rateLimitStore(client), windowMs: HOUR_MS, limit: 5 });
+      const limit = rateLimit({
+        store: rateLimitStore(client, { name: 'limits' }),
+        windowMs: HOUR_MS,
+        limit: 5,
+      });
       return serve(express().get('/', limit, (_, res) => res.end()));
     }),
   );

@@ -36,7 +36,7 @@ test('a rate limit begins a new window although hits keep coming', async () => {
 });
 
 test('a rate limit counts apart from a limiter with another window or name', async () => {
-  const limiter = (limit: number, windowMs: number, name?: string) =>
+  const limiter = (limit: number, windowMs: number, name = 'limits') =>
     rateLimit({ limit, windowMs, store: rateLimitStore(store, { name }) });
   const app = express()
     .use(limiter(6, HOUR_MS))
@@ -70,7 +70,7 @@ test.each([
 test.each(['', '15m', 0, Number.NaN, null])(
   'a window of %j is refused by its name',
   async (windowMs) => {
-    const limits = rateLimitStore(store);
+    const limits = rateLimitStore(store, { name: 'limits' });
     const message = 'windowMs of rateLimit must be a number of milliseconds above 0';
     expect(() => limits.init({ windowMs })).toThrow(message);
     await expect(limits.increment('a')).rejects.toThrow(message);
@@ -90,7 +90,9 @@ test('resetAll leaves the counts of another window', async () => {
 });
 
 test('the method that only version 5 calls names the versions that work', () => {
-  expect(() => rateLimitStore(store).incr('a')).toThrow('express-rate-limit 6 or newer');
+  expect(() => rateLimitStore(store, { name: 'limits' }).incr('a')).toThrow(
+    'express-rate-limit 6 or newer',
+  );
 });
 
 test('a later hit learns the end of the running window', async () => {
@@ -100,4 +102,8 @@ test('a later hit learns the end of the running window', async () => {
   await store.map(name).set(`${10 * HOUR_MS} a`, 1, { ttlMs: HOUR_MS });
   const { totalHits, resetTime } = await limits.increment('a');
   expect([totalHits, Math.round((resetTime - Date.now()) / HOUR_MS)]).toEqual([2, 1]);
+});
+
+test.each([undefined, {}, { name: '' }])('name is required: %j', (options) => {
+  expect(() => rateLimitStore(store, options)).toThrow(/name: 'logins'.*name: 'limits'/);
 });

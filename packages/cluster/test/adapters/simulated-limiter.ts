@@ -5,7 +5,7 @@ export const REAL_DATES = { world: { trapsAmbient: false } };
 
 /** A limiter, and a direct read of the count that it has written. */
 export function limiterOn(store, { windowMs = 60_000, ...options }) {
-  const limits = rateLimitStore(store, options);
+  const limits = rateLimitStore(store, { name: 'limits', ...options });
   limits.init({ windowMs });
   const hit = async (key = 'a') => (await limits.increment(key)).totalHits;
   return {

@@ -88,11 +88,11 @@ test('a client writes its hits at close, and answers none afterwards', async () 
 
 test('an empty excess counts as left out, so any store will do', () => {
   const store = { map: () => ({}), transaction() {} };
-  expect(() => rateLimitStore(store, { excessPerProcess: '' })).not.toThrow();
+  expect(() => rateLimitStore(store, { name: 'limits', excessPerProcess: '' })).not.toThrow();
 });
 
 test.each(['5%', -1, 0.1, true, 5])('an excess of %j that cannot work is refused', (given) => {
   const store = { map: () => ({}), transaction() {} };
   const message = given === 5 ? 'excessPerProcess needs a store' : 'excessPerProcess must be';
-  expect(() => rateLimitStore(store, { excessPerProcess: given })).toThrow(message);
+  expect(() => rateLimitStore(store, { name: 'limits', excessPerProcess: given })).toThrow(message);
 });

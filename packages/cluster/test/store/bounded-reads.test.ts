@@ -14,7 +14,10 @@ test('a member that is cut off answers until the bound has passed, but not for a
   const sim = await simulatedStore();
   const [{ store, name }] = sim.storeFollowers();
   const options = { maxAgeMs: 1_500, timeoutMs: 50 };
-  const [map, cache] = [store.map('m'), keyvStore(store, { maxAgeMs: '1500', timeoutMs: 50 })];
+  const [map, cache] = [
+    store.map('m'),
+    keyvStore(store, { bytesMax: Infinity, maxAgeMs: '1500', timeoutMs: 50 }),
+  ];
   const get = (key) => sim.run(() => map.get(key, options));
   await sim.run(() =>
     Promise.all([map.set('k', 1), map.set('short', 1, { ttlMs: 400 }), cache.set('k', 1)]),
