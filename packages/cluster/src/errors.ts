@@ -14,7 +14,8 @@ import { isError } from '@konsul/runtime/internal';
  * - `TOO_LARGE`: such a value is past its limit.
  * - `OVERLOADED`: too many calls or commands are open. Try again later.
  * - `UNKNOWN_METHOD`: the member has no handler for the method.
- * - `UNREACHABLE`: the member cannot be reached, or failed during the call.
+ * - `UNREACHABLE`: the member cannot be reached, or failed during the call. Also for `peek` at a member
+ *   that has not loaded the store.
  * - `REMOTE`: the handler, or `apply`, threw; see {@link ClusterError.remote}.
  * - `TIMEOUT`: no answer came in time. The message gives the reason, if one is known.
  * - `ABORTED`: the caller's signal fired.

@@ -70,7 +70,12 @@ export function regionTasks(store, note) {
     /** Counts in this member's own copy. */
     bulkBytes() {
       let bytes = 0;
-      for (let key = 0; bulk.peek(key) !== undefined; key += 1) bytes += bulk.peek(key).length;
+      try {
+        for (let key = 0; bulk.peek(key) !== undefined; key += 1) bytes += bulk.peek(key).length;
+      } catch (error) {
+        // The member has loaded nothing yet.
+        if (error.code !== 'UNREACHABLE') throw error;
+      }
       return bytes;
     },
   };

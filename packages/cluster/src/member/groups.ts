@@ -131,7 +131,7 @@ export class Groups {
     const options = checkedStoreOptions(given);
     const place = options.role === 'copy' ? COPY_PLACE : options;
     const { port, host, closing, rethrow } = this.#parts;
-    const { api } = await this.#open('store', place, async (parts) => {
+    const { api, firstLoad } = await this.#open('store', place, async (parts) => {
       this.#store = await openStore(
         { ...options, ...place, role: undefined },
         { ...parts, rethrow },
@@ -141,6 +141,7 @@ export class Groups {
     if (options.role === 'copy') registerCopy(port.pool.identity.datacenter, host, closing);
     const backup: Store['backup'] = (file, limits) =>
       this.#backups.save('store', file, limits).catch(rethrow);
+    await firstLoad.wait();
     return withLogger({ ...api, backup }, host.logger);
   }
 

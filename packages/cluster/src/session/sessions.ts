@@ -1,4 +1,5 @@
 import { systemClock } from '@konsul/runtime';
+import { isClusterError } from '../errors.js';
 import type { MapCalls, StoreCalls, StoreMap } from '../store/api/store.js';
 import { countersIn } from '../store/maps/counters.js';
 import type { WaitOptions } from '../wait-options.js';
@@ -130,8 +131,14 @@ export class Sessions {
     }
   }
 
+  /** A session that the replica lacks is written as usual, and that write waits for the store. */
   #peek(id: string): Stored | undefined {
-    return this.#hasReplica ? (this.map as StoreMap<Stored>).peek(id) : undefined;
+    try {
+      return this.#hasReplica ? (this.map as StoreMap<Stored>).peek(id) : undefined;
+    } catch (error) {
+      if (isClusterError(error, 'UNREACHABLE')) return undefined;
+      throw error;
+    }
   }
 
   #ttlOf({ cookie }: Session): number {

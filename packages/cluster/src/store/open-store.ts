@@ -25,6 +25,7 @@ import { serveClients } from './clients/client-service.js';
 import { boundedBytes } from './core/room.js';
 import { living } from './core/rows.js';
 import { Schedules } from './cron/schedules.js';
+import { FirstLoad } from './first-load.js';
 import { QueueMetrics } from './jobs/queue-metrics.js';
 import { workOf } from './jobs/worker.js';
 import { WorkerLease } from './jobs/worker-lease.js';
@@ -57,6 +58,7 @@ export interface OpenStore {
   readonly api: Omit<Store, 'backup'>;
   readonly replica: Replica;
   readonly readiness: StoreReadiness;
+  readonly firstLoad: Pick<FirstLoad, 'wait'>;
   /** Ends the taking of jobs and ticks. */
   beginClosing(): void;
   /** Lets running work end, or returns its locks and jobs. */
@@ -77,7 +79,7 @@ interface Connected {
  * @throws ClusterError DIRECTORY_UNUSABLE, INVALID_CONFIG, STORE_FULL, CLOSED
  */
 export async function openStore(options: GivenStoreOptions, given: StoreParts): Promise<OpenStore> {
-  const { port, membership, silentPeers } = given;
+  const { port, membership, silentPeers, closing } = given;
   const host = storeHost(given.host);
   const { clock } = host;
   const parts = { ...given, host };
@@ -87,7 +89,11 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
   const connected = connect(server, options, parts, heapBytes);
   const { access, route, disk } = connected;
   const work = new RunningWork(access, membership.run);
-  const maps = mapsOf(connected, work);
+  const isCopy = options.directory === undefined;
+  const readiness = new StoreReadiness(replica, { membership, silentPeers, clock });
+  const { local, problem } = access;
+  const firstLoad = new FirstLoad({ local, readiness, isCopy, problem, clock, closing });
+  const maps = mapsOf(connected, work, firstLoad);
   const schedules = new Schedules(access, work);
   const stallMs = Number(options.stallMs || DEFAULT_STALL_MS);
   const lease = new WorkerLease({ access, work, replica, port, member: membership, stallMs });
@@ -112,10 +118,11 @@ export async function openStore(options: GivenStoreOptions, given: StoreParts): 
         workOf: workOf({ access, work, lease, disk }),
       }),
       schedule: (name, when, task, more) => schedules.add(name, when, task, more),
-      status: () => statusOf(replica, connected, options.directory === undefined),
+      status: () => statusOf(replica, connected, isCopy),
     },
     replica,
-    readiness: new StoreReadiness(replica, { membership, silentPeers, clock }),
+    readiness,
+    firstLoad,
     beginClosing: () => work.beginClosing(Number(options.drainMs ?? DEFAULT_DRAIN_MS)),
     async drain() {
       const others = awaitOthersWork(access, replica, work.drainEndMs);
@@ -200,8 +207,8 @@ function connect(
   return { access, route, fullness, disk, bound };
 }
 
-function mapsOf({ access, fullness }: Connected, work: RunningWork): Maps {
-  const watches = new Watches(access, work.ended);
+function mapsOf({ access, fullness }: Connected, work: RunningWork, firstLoad: FirstLoad): Maps {
+  const watches = new Watches(access, work.ended, () => firstLoad.check());
   return new Maps(access, {
     closing: work.closing,
     peekRow: (key) => living(access.local.state.rows.get(key), access.nowMs()),

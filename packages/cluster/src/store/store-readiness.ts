@@ -31,6 +31,7 @@ export class StoreReadiness {
   /** For each living process without a server, the time since which it is known. */
   #withoutStore = new Map<string, number>();
   #isFounded = false;
+  #hasSeenFounding = false;
   #isWaived = true;
   #hasHeard = false;
 
@@ -49,6 +50,16 @@ export class StoreReadiness {
     return this.#isFounded;
   }
 
+  /** This member has seen the store before it took commands. */
+  get hasSeenFounding(): boolean {
+    return this.#hasSeenFounding;
+  }
+
+  /** This member has peers, and has heard none of them. */
+  get isAlone(): boolean {
+    return this.#membership.all().length <= 1 && this.#silentPeers().length > 0;
+  }
+
   get obstacle(): string | undefined {
     const { obstacle, hasOwnFault, leaderlessMs } = this.#replica;
     if (obstacle === undefined) this.#isWaived = false;
@@ -63,7 +74,7 @@ export class StoreReadiness {
   /** A replacement whose peers are not found yet cannot know that the store needs its vote. */
   #isUninformed(): boolean {
     if (this.#hasHeard || this.#clock.nowMs() - this.#openedAtMs >= MEETING_MS) return false;
-    this.#hasHeard = this.#membership.all().length > 1 || this.#silentPeers().length === 0;
+    this.#hasHeard = !this.isAlone;
     return !this.#hasHeard;
   }
 
@@ -86,7 +97,8 @@ export class StoreReadiness {
     const works = ({ server }: Member): boolean => server?.stage === 'working';
     this.#isFounded = members.some(works);
     if (this.#isFounded) {
-      this.#isWaived = members.filter(works).some(({ run }) => this.#founders.has(run));
+      this.#hasSeenFounding = members.filter(works).some(({ run }) => this.#founders.has(run));
+      this.#isWaived = this.#hasSeenFounding;
       this.#founders.clear();
     } else for (const { run, server } of members) if (server !== undefined) this.#founders.add(run);
   }

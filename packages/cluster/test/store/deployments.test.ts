@@ -179,8 +179,8 @@ test('a replacement that finds no peer yet is not ready, but a first member beco
   sim.world.move('n1');
   const heal = sim.world.partition([['n1'], ['n2', 'n3']]);
   sim.world.restart('n1');
+  // `openStore` waits 5 s for a peer.
   await sim.until(() => sim.at('n1').store !== undefined);
-  await sim.sleep(5_000);
   expect(sim.isReady('n1')).toBe(false);
   heal();
   await sim.until(() => sim.isReady('n1'));

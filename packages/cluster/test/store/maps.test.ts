@@ -259,6 +259,11 @@ test('a watch gets the newest values of its prefix, and a gap from a snapshot', 
   }
   expect(Object.values(heard)).toEqual(Array(3).fill(['a1=1', 'a1=undefined']));
   sim.add('n4');
+  // Otherwise it has the snapshot before `openStore` resolves.
+  const heal = sim.world.partition([['n4'], ['n1', 'n2', 'n3']]);
+  await sim.until(() => heard.n4 !== undefined);
+  heal();
+  await sim.untilStoreWorks();
   await sim.settle();
   expect(heard.n4).toEqual(['gap']);
 });

@@ -103,7 +103,11 @@ export interface MapCalls<Input = unknown, Output = Input> {
 
 /** A map of a member, which can also read its own copy. */
 export interface StoreMap<Input = unknown, Output = Input> extends MapCalls<Input, Output> {
-  /** Reads this member's copy, also without a majority. It may lack the newest writes. */
+  /**
+   * Reads this member's copy, also without a majority. It may lack the newest writes.
+   *
+   * @throws ClusterError UNREACHABLE while the store may have data, and this member has loaded none.
+   */
   peek(key: StoreKey): Output | undefined;
   /**
    * Calls `listener` with the newest value of each key that has changed in this member's copy, and

@@ -24,13 +24,16 @@ interface Watch {
 export class Watches {
   readonly #access: MemberAccess;
   readonly #closed: CancelSignal;
+  readonly #checkLoaded: () => void;
   /** By the length of the prefix and then by the prefix, so a change costs little with many watches. */
   readonly #watches = new Map<number, Map<string, Set<Watch>>>();
   readonly #pending = new Set<string>();
   #hasGap = false;
   #isRunning = false;
 
-  constructor(access: MemberAccess, closed: CancelSignal) {
+  /** @param checkLoaded - throws while the replica cannot tell whether a key exists. */
+  constructor(access: MemberAccess, closed: CancelSignal, checkLoaded: () => void) {
+    this.#checkLoaded = checkLoaded;
     this.#access = access;
     this.#closed = closed;
     access.local.onChange((keys) => this.#note(keys));
@@ -41,10 +44,11 @@ export class Watches {
     const { local } = this.#access;
     const { space, values } = map;
     return {
-      peek: (key) =>
-        values.output(
-          living(local.state.rows.get(space + checkedKey(key)), local.peekTimeMs())?.value,
-        ),
+      peek: (key) => {
+        const row = local.state.rows.get(space + checkedKey(key));
+        if (row === undefined) this.#checkLoaded();
+        return values.output(living(row, local.peekTimeMs())?.value);
+      },
       watch: (listener, options) => {
         checkArgument('listener', listener, option.callback);
         const { prefix = '', onGap } = checked(options, WATCH_RULES);
