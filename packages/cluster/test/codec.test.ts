@@ -6,6 +6,8 @@ import { simulatedCluster } from './simulated-cluster.js';
 const echo = defineMethod({ name: 'echo' });
 const now = defineMethod({ name: 'now' });
 const fail = defineMethod({ name: 'fail' });
+const ids = defineMethod({ name: 'ids' });
+const relay = defineMethod({ name: 'relay' });
 const VALUE = {
   bytes: Buffer.of(0, 255),
   view: Uint8Array.of(1),
@@ -26,6 +28,7 @@ function keepingMachine() {
       if (command === 'fail') throw methodError('SOLD_OUT', 'none is left');
       machine.state.all.push(command);
       machine.state.byName[name] = command;
+      if (command === 'ids') return { ids: new Set([1]), count: 1 };
       return command === 'now' ? new Date(9) : command;
     },
     snapshot: () => machine.state,
@@ -40,7 +43,9 @@ function start(codecs, thrown = undefined) {
     isStarted: false,
     machine: keepingMachine,
     commandsOf: () => z.unknown(),
-    methods: () => [
+    methods: (name) => [
+      ids.handle(() => ({ ids: new Set([1]), count: 1 })),
+      relay.handle((to) => sim.at(name).cluster.call(to, ids, 0)),
       echo.handle((value) => value),
       now.handle(() => new Date(9)),
       fail.handle(() => Promise.reject(thrown)),
@@ -153,14 +158,14 @@ test('without the option, the first value of each kind that JSON changes gets a 
   const { byId: _, ...value } = { ...VALUE, at: new Date(3), link: new URL('http://localhost') };
   for (const { cluster, group } of [sim.at('n1'), sim.at('n1'), sim.at('n3')]) {
     cluster.topic('news').publish({ bytes: value.bytes });
-    await sim.run(() => cluster.call(cluster.name, echo, new Map()));
+    await sim.run(() => cluster.call(cluster.name, echo, { error: /none/ }));
     expect(await sim.run(() => group.submit(value))).toEqual(JSON.parse(JSON.stringify(value)));
   }
   await sim.run(() => sim.at('n3').cluster.call(sim.at('n2').cluster.name, now, 0));
   const kindsOf = (name) => warningsOf(sim, name).map(({ message }) => message.split(', which')[0]);
   expect(kindsOf('n1')).toEqual([
     'a message of topic "news" holds a Buffer',
-    'the request of echo holds a Map',
+    'the request of echo holds an instance of RegExp',
     'the command holds a Uint8Array',
     'the command holds a number that is not finite',
     'the command holds undefined in a list',
@@ -180,4 +185,38 @@ test('methodError keeps its code in apply, and from another copy of the package'
   const errors = (await sim.run(() => cluster.callAll(fail, 0))).map(({ error }) => error);
   for (const error of [...errors, await outcomeOf(sim, () => group.submit('fail'))])
     expect(error.remote).toMatchObject({ code: 'SOLD_OUT', message: 'none is left' });
+});
+
+test('a Set in a request fails, and one in an answer throws when it is used', async () => {
+  const sim = await start({ n1: undefined, n2: undefined, n3: 'json' });
+  const [n1, n2, n3] = sim.running();
+  const request = { ids: new Set([1]) };
+  expect(await outcomeOf(sim, () => n1.cluster.call(n2.cluster.name, echo, request))).toMatchObject(
+    {
+      code: 'INVALID_VALUE',
+      mayHaveRun: false,
+      message: expect.stringContaining('the request of echo holds a Set'),
+    },
+  );
+  for (const [method, to] of [
+    [ids, n1],
+    [ids, n2],
+    [relay, n2],
+  ]) {
+    const answer = await sim.run(() => n1.cluster.call(to.cluster.name, method, n1.cluster.name));
+    expect(answer.count).toBe(1);
+    expect(() => answer.ids.has(1)).toThrow(/INVALID_VALUE.*held a Set.*codec: 'typed'/);
+  }
+  const lenient = (method) => sim.run(() => n3.cluster.call(n2.cluster.name, method, request));
+  expect([await lenient(echo), await lenient(ids)]).toEqual([{ ids: {} }, { ids: {}, count: 1 }]);
+});
+
+test('a Set in the answer of apply throws when it is used, and its stored answer is plain JSON', async () => {
+  const sim = await start({ n1: undefined, n2: undefined, n3: undefined });
+  for (const { group, name } of sim.running()) {
+    const answer = await sim.run(() => group.submit('ids', { id: name }));
+    expect(answer.count).toBe(1);
+    expect(() => answer.ids.has(1)).toThrow('the answer of apply held a Set');
+    expect(await sim.run(() => group.submit('ids', { id: name }))).toEqual({ ids: {}, count: 1 });
+  }
 });

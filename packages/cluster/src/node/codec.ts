@@ -1,4 +1,5 @@
 import type { BodyCodec } from '@konsul/rpc';
+import { stringifyMarked } from '@konsul/rpc/core/internal';
 import type { Logger } from '@konsul/runtime';
 import type { ClusterOptions } from '../cluster.js';
 import { isAlive, type Member, someOf } from '../core/member.js';
@@ -9,6 +10,7 @@ import {
   encodeTyped,
   findDamage,
   type Json,
+  parseAnswer,
   refuseEmptied,
   TYPED_PREFIX,
   textOfBytes,
@@ -31,12 +33,15 @@ export interface CodecParts {
  */
 export class Codec {
   readonly isTyped: boolean;
+  /** The program has chosen plain JSON, with all that it changes. */
+  readonly #isLenient: boolean;
   readonly #parts: CodecParts;
   readonly #warned = new Set<string>();
 
   constructor(parts: CodecParts) {
     this.#parts = parts;
     this.isTyped = parts.name === 'typed';
+    this.#isLenient = parts.name === 'json';
   }
 
   /**
@@ -60,9 +65,7 @@ export class Codec {
    */
   encode(value: unknown, subject: string): Json {
     try {
-      return this.#encodeForAll(value, subject, ({ text }) => {
-        if (text.includes('{}')) refuseEmptied(value, subject);
-      });
+      return this.#encodeForAll(value, subject, (json) => refuseEmptied(value, json, subject));
     } catch (cause) {
       throw this.#invalid(cause, subject, this.isTyped);
     }
@@ -82,10 +85,29 @@ export class Codec {
     }
   }
 
+  /** The answer of a command with marks for the parts that `json` has emptied; undefined if it needs none. */
+  markAnswer(value: unknown, json: Json): Json | undefined {
+    if (this.#isLenient || json.hasMarks || !json.text.includes('{}')) return undefined;
+    return { text: stringifyMarked(value), hasMarks: false };
+  }
+
+  /** Parses the outcomes of commands. */
+  parseOutcomes(text: string): unknown {
+    return this.#parseAnswer(text, 'the answer of apply');
+  }
+
   /** The codec for the caller of a method. */
   ofCaller(method: string): BodyCodec<unknown> {
     const subject = `the request of ${method}`;
-    return { encode: (value) => bodyOf(this.#encodeForAll(value, subject)), decode: decodeBody };
+    const encode = (value: unknown): Json =>
+      this.#encodeForAll(value, subject, (json) => {
+        if (!this.#isLenient) refuseEmptied(value, json, subject);
+      });
+    const parse = (text: string): unknown => this.#parseAnswer(text, `the answer of ${method}`);
+    return {
+      encode: (value) => bodyOf(encode(value)),
+      decode: (bytes) => decodeBody(bytes, parse),
+    };
   }
 
   /** The codec for the handler of a method. */
@@ -94,8 +116,8 @@ export class Codec {
     // A caller without the option expects plain JSON.
     const isTyped = this.isTyped && isCallerTyped;
     return {
-      encode: (value) => bodyOf(isTyped ? encodeTyped(value) : this.#encodePlain(value, subject)),
-      decode: decodeBody,
+      encode: (value) => bodyOf(isTyped ? encodeTyped(value) : this.#encodeMarked(value, subject)),
+      decode: (bytes) => decodeBody(bytes, JSON.parse),
     };
   }
 
@@ -117,9 +139,24 @@ export class Codec {
   #encodePlain(value: unknown, subject: string, check?: (json: Json) => void): Json {
     const json = encodePlain(value);
     check?.(json);
-    if (this.#parts.name !== 'json' && value !== undefined)
-      findDamage(value, (part) => this.#warn(part, subject));
+    this.#warnOfDamage(value, subject);
     return json;
+  }
+
+  #encodeMarked(value: unknown, subject: string): Json {
+    if (this.#isLenient) return encodePlain(value);
+    const text = stringifyMarked(value);
+    this.#warnOfDamage(value, subject);
+    return { text, hasMarks: false };
+  }
+
+  #parseAnswer(text: string, subject: string): unknown {
+    return this.#isLenient ? JSON.parse(text) : parseAnswer(text, subject);
+  }
+
+  #warnOfDamage(value: unknown, subject: string): void {
+    if (!this.#isLenient && value !== undefined)
+      findDamage(value, (part) => this.#warn(part, subject));
   }
 
   #warn(part: unknown, subject: string): void {
@@ -152,11 +189,11 @@ function bodyOf({ text, hasMarks }: Json): Uint8Array {
   return Buffer.from(hasMarks ? TYPED_PREFIX + text : text);
 }
 
-function decodeBody(bytes: Uint8Array): unknown {
+function decodeBody(bytes: Uint8Array, parsePlain: (text: string) => unknown): unknown {
   const text = textOfBytes(bytes);
-  const hasMarks = text.startsWith(TYPED_PREFIX);
   try {
-    return decodeValue({ text: hasMarks ? text.slice(TYPED_PREFIX.length) : text, hasMarks });
+    if (!text.startsWith(TYPED_PREFIX)) return text === '' ? undefined : parsePlain(text);
+    return decodeValue({ text: text.slice(TYPED_PREFIX.length), hasMarks: true });
   } catch (error) {
     // The parser's error quotes the body, which may be secret.
     throw (error as Error).name === 'SyntaxError' ? new Error('it is not JSON') : error;

@@ -1,3 +1,4 @@
+import { type EmptiedKind, findEmptied, isEmptied, parseMarked } from '@konsul/rpc/core/internal';
 import { ClusterError } from '../errors.js';
 import { describeKind, hasToJson, kindOf, Marker, revive, VALUE_MARK } from './typed-json.js';
 
@@ -79,23 +80,32 @@ export function findDamage(value: unknown, report: (part: unknown) => void, dept
     return;
   }
   if (kind !== 'Object') report(value);
+  // It may be the emptied part of another answer, which must not be read.
+  else if (isEmptied(value)) return;
   const hasFields = kind === 'Object' || (kind === 'other' && !hasToJson(value));
   if (!hasFields || ArrayBuffer.isView(value)) return;
   for (const item of Object.values(value as object))
     if (item !== undefined) findDamage(item, report, depth + 1);
 }
 
-/** JSON writes these values as `{}`. A promise is usually a forgotten `await`. */
-export function refuseEmptied(value: unknown, subject: string): void {
-  JSON.stringify(value, (_, item: unknown) => {
-    const kind = [Promise, Map, Set].find((type) => item instanceof type);
-    if (kind === undefined) return item;
-    const advice = kind === Promise ? '' : "; give startCluster codec: 'typed'";
-    throw new ClusterError(
-      'INVALID_VALUE',
-      `${subject} holds a ${kind.name}, which JSON would empty${advice}`,
-    );
+/** JSON writes some values as `{}`. A promise is usually a forgotten `await`. */
+export function refuseEmptied(value: unknown, { text }: Json, subject: string): void {
+  const kind = findEmptied(value, text);
+  if (kind === undefined) return;
+  const detail = `${subject} holds a ${kind}, which JSON would empty${adviceFor(kind)}`;
+  throw new ClusterError('INVALID_VALUE', detail);
+}
+
+/** Parses an answer. A part that JSON has emptied throws when the program uses it. */
+export function parseAnswer(text: string, subject: string): unknown {
+  return parseMarked(text, (kind) => {
+    const detail = `${subject} held a ${kind}, which JSON has emptied${adviceFor(kind)}`;
+    return new ClusterError('INVALID_VALUE', detail, { mayHaveRun: true });
   });
+}
+
+function adviceFor(kind: EmptiedKind): string {
+  return kind === 'Promise' ? '' : "; give startCluster codec: 'typed'";
 }
 
 /**

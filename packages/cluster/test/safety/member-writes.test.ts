@@ -36,7 +36,13 @@ describe('a command', () => {
       ...host,
       send,
       next,
-      submitter: new Submitter({ host, server, service, membership: {} }),
+      submitter: new Submitter({
+        host,
+        server,
+        service,
+        membership: {},
+        codec: { parseOutcomes: JSON.parse },
+      }),
     };
   }
 

@@ -9,6 +9,7 @@ import { isRpcError, RpcError, refuseOption } from '../errors.js';
 import { type BodyCodec, bytesOf } from './body.js';
 import type { CallContext, RpcHandler } from './call-context.js';
 import { methodError } from './call-failure.js';
+import { checkedJson, PLAIN_JSON } from './json-codecs.js';
 
 /** The format of a request or an answer: a codec, or a schema for a value that travels as JSON. */
 export type BodyFormat = StandardSchema<unknown> | BodyCodec<unknown>;
@@ -40,6 +41,12 @@ export interface MethodOptions<RequestFormat, ResponseFormat> {
   readonly response?: ResponseFormat;
   /** Whether a call may run twice without harm. The router then repeats it elsewhere. Default false. */
   readonly isRepeatable?: boolean;
+  /**
+   * JSON empties a `Map`, a `Set` and a promise. By default a request with one fails, and such a part of an
+   * answer throws when the caller uses it. With `'json'`, they arrive as `{}`. In `@konsul/cluster`, the
+   * cluster's own option counts instead.
+   */
+  readonly codec?: 'json';
 }
 
 /** The caller's side of a typed method. Pass it to `pool.call` or `router.call` in place of a name. */
@@ -73,7 +80,6 @@ export interface DefinedMethod<RequestFormat, ResponseFormat>
 }
 
 const ISSUE_COUNT_MAX = 10;
-const utf8 = new TextDecoder();
 const CODEC_RULE = option.methods<BodyCodec<unknown>>('encode', 'decode');
 const FORMAT_RULE = option.rule(
   'a Standard Schema, or a codec with encode and decode',
@@ -81,7 +87,12 @@ const FORMAT_RULE = option.rule(
 );
 const RULES: OptionRules<MethodOptions<unknown, unknown>> = {
   required: { name: option.text },
-  optional: { request: FORMAT_RULE, response: FORMAT_RULE, isRepeatable: option.flag },
+  optional: {
+    request: FORMAT_RULE,
+    response: FORMAT_RULE,
+    isRepeatable: option.flag,
+    codec: option.oneOf('json'),
+  },
 };
 
 /**
@@ -104,8 +115,9 @@ export function defineMethod<
   checkOptions<MethodOptions<unknown, unknown>>(options, RULES, refuseOption);
   const { name, request, response, isRepeatable = false } = options;
   const [ofRequest, ofAnswer] = [`the request of ${name}`, `the answer of ${name}`];
+  const json = options.codec === 'json' ? PLAIN_JSON : checkedJson(ofAnswer);
   const callerOf = (
-    codec: BodyCodec<unknown> | undefined,
+    codec: BodyCodec<unknown>,
   ): TypedMethod<SentBody<RequestFormat>, ReceivedBody<ResponseFormat>> => ({
     name,
     isRepeatable,
@@ -116,7 +128,7 @@ export function defineMethod<
         throw new RpcError('INVALID_BODY', problem, { mayHaveRun: true, cause });
       }),
   });
-  const caller = callerOf(undefined);
+  const caller = callerOf(json.caller);
   return {
     ...caller,
     withCodec(codec) {
@@ -135,7 +147,7 @@ export function defineMethod<
       };
       const serve: RpcHandler = async (call, body) => {
         // A program's test may call the handler without a context.
-        const codec = call?.codec;
+        const codec = call?.codec ?? json.handler;
         const value = await decode<ReceivedBody<RequestFormat>>(request, codec, body).catch(refuse);
         return encode(response, codec, await handler(value, call), ofAnswer);
       };
@@ -169,13 +181,13 @@ function isSchema(format: unknown): format is StandardSchema<unknown> {
 
 function encode(
   format: BodyFormat | undefined,
-  inPlaceOfJson: BodyCodec<unknown> | undefined,
+  json: BodyCodec<unknown>,
   value: unknown,
   subject: string,
 ): Uint8Array {
   try {
-    const codec = format === undefined || isSchema(format) ? inPlaceOfJson : format;
-    return bytesOf(codec ? codec.encode(value) : JSON.stringify(value), 'the result of encode');
+    const codec = format === undefined || isSchema(format) ? json : format;
+    return bytesOf(codec.encode(value), 'the result of encode');
   } catch (cause) {
     throw new RpcError('INVALID_BODY', `${subject} cannot be encoded: ${reasonOf(cause)}`, {
       cause,
@@ -185,25 +197,16 @@ function encode(
 
 async function decode<Value>(
   format: BodyFormat | undefined,
-  inPlaceOfJson: BodyCodec<unknown> | undefined,
+  json: BodyCodec<unknown>,
   bytes: Uint8Array,
 ): Promise<Value> {
   if (format !== undefined && !isSchema(format)) return format.decode(bytes) as Value;
-  const value = inPlaceOfJson ? inPlaceOfJson.decode(bytes) : parseJson(bytes);
+  const value = json.decode(bytes);
   if (format === undefined) return value as Value;
   const result = await format['~standard'].validate(value);
   if (result.issues === undefined) return result.value as Value;
   // A long list can have an issue for each item, and the message must fit into a frame.
   throw new Error(describeIssues(result.issues.slice(0, ISSUE_COUNT_MAX)));
-}
-
-function parseJson(bytes: Uint8Array): unknown {
-  try {
-    return bytes.length === 0 ? undefined : JSON.parse(utf8.decode(bytes));
-  } catch {
-    // The parser's error quotes the body, which may be secret.
-    throw new Error('it is not JSON');
-  }
 }
 
 function reasonOf(error: unknown): string {

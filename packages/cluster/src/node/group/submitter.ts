@@ -13,6 +13,7 @@ import {
   errorOf,
   type Outcome,
 } from '../../wire/command-codec.js';
+import type { Codec } from '../codec.js';
 import type { Host } from '../host.js';
 import { isNotHere } from '../links.js';
 import type { GroupMembers } from '../membership.js';
@@ -37,6 +38,7 @@ export interface SubmitterParts {
   readonly service: CommandService;
   readonly membership: GroupMembers;
   readonly host: Host;
+  readonly codec: Pick<Codec, 'parseOutcomes'>;
 }
 
 /** A command on its way, for a caller that keeps the time itself. */
@@ -309,7 +311,7 @@ export class Submitter {
     const { raft, isLeading } = this.#parts.server.status;
     let at = 0;
     for await (const part of parts) {
-      for (const item of JSON.parse(part) as unknown[]) {
+      for (const item of this.#parts.codec.parseOutcomes(part) as unknown[]) {
         if (at === commands.length && !isLeading) {
           const [term, commitIndex] = item as [number, number];
           raft?.noteCommit({ term, commitIndex });

@@ -14,7 +14,7 @@ import { textOfBytes } from '../../wire/json.js';
 import type { Codec } from '../codec.js';
 import type { Host } from '../host.js';
 import { TURN_MS } from '../turns.js';
-import { type CommandRules, runCommand, SKIPPED } from './run-command.js';
+import { type CommandResult, type CommandRules, runCommand, SKIPPED } from './run-command.js';
 import type { Samples, Storage } from './storage.js';
 
 /** A member that is further behind does not hash its state, since the leader would not wait for it. */
@@ -312,20 +312,19 @@ export class ReplicatedState {
     const { index, data } = logEntry;
     const entry = decodeEntry(textOfBytes(data));
     this.#storage.entryClock.note(entry.nowMs, index, logEntry.term);
-    let digest = 0;
+    let result: CommandResult | undefined;
     const text = this.#storage.table.once(entry, index, () => {
-      const result = this.#parts.hooks.isSkipped(logEntry)
+      result = this.#parts.hooks.isSkipped(logEntry)
         ? SKIPPED
         : runCommand(entry, logEntry, this.#rules);
-      digest = result.digest;
       return result.text;
     });
-    this.#hash.add(index, digest);
+    this.#hash.add(index, result?.digest ?? 0);
     if (entry.audit === undefined) {
       this.#commandIndex = index;
       this.#onChange?.();
     } else this.#audit(entry.audit, index);
-    return text ?? FORGOTTEN;
+    return result?.markedText ?? text ?? FORGOTTEN;
   }
 
   #audit(audit: Audit, index: number): void {

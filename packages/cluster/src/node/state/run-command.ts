@@ -13,8 +13,10 @@ const THREW = -1;
 
 /** The result of a command on one replica. */
 export interface CommandResult {
-  /** For its sender, in JSON. */
+  /** For its sender, in JSON. All replicas keep it for a repeated command, so it is equal in all releases. */
   readonly text: string;
+  /** The first answer in its place, with marks for the parts that JSON has emptied. */
+  readonly markedText?: string | undefined;
   /** For the outcome hash. */
   readonly digest: number;
 }
@@ -65,7 +67,10 @@ export function runCommand(
   // Members may have different codecs, so the hash does not depend on the answer's encoding.
   const digest = mix(mix(0, droppedCount), storage.outcomeOf(answer));
   try {
-    return { text: encodeAnswer(codec.encodeAnswer(answer, entry.takesTypedAnswer)), digest };
+    const json = codec.encodeAnswer(answer, entry.takesTypedAnswer);
+    const text = encodeAnswer(json);
+    const marked = codec.markAnswer(answer, json);
+    return { text, markedText: marked && `[${marked.text}]`, digest };
   } catch (error) {
     const message = `the command has run, but ${reasonOf(error)}`;
     return { text: encodeFailure({ code: 'ANSWER_LOST', message }), digest };
