@@ -121,7 +121,8 @@ export interface GivenReplicateOptions<Schema, Answer, Saved, Command = Received
    * Makes this server the only voter of a group that has lost its majority, and gives up the commands
    * that it lacks. `status().problem` names the value. Other members ignore it. It counts once, and
    * has no effect if this server finds a leader, a majority or a newer log. Another printed value
-   * skips a command at which all members stop. A value for the store may stand beside it, after a comma.
+   * skips a command at which all members stop. A third accepts the outcomes of old commands that a changed
+   * `apply` has run again, as `'accept-always'` does each time. Join several values with commas.
    */
   readonly recover?: string | undefined;
   /**

@@ -137,11 +137,13 @@ describe('a changed apply', () => {
     expect(replaced(sim).sort()).toEqual(killed.sort());
   });
 
-  test('that all replay after a kill counts, with an error in the log', async () => {
+  test('that all replay after a kill counts with accept-always, with an error in the log', async () => {
     const sim = await sums();
     await add(sim, 'n1', 1);
     await sim.sleep(2_000);
     sim.program.step = (amount) => 100 * amount;
+    for (const name of sim.names)
+      sim.options.replicate[name] = { ...sim.options.replicate[name], recover: 'accept-always' };
     restart(sim, sim.names);
     expect(await readAll(await sim.settle())).toEqual([100, 100, 100]);
     expect(nodesThatLog(sim, 'callers were told')).toHaveLength(1);

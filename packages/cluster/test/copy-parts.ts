@@ -81,7 +81,12 @@ export async function copyOf(machine = sumMachine(), { commands = undefined, ...
   const codec = new Codec({ name: 'json', members: () => [], voterNames: () => [], logger });
   const hash = new OutcomeHash();
   const storage = await run(openMachine(machine, hash, { directory: '/data', codec, host }));
-  const usual = { leadingTerm: () => 1, lagOf: () => 0, isSkipped: () => false };
+  const usual = {
+    leadingTerm: () => 1,
+    lagOf: () => 0,
+    hasCaughtUp: () => true,
+    isSkipped: () => false,
+  };
   const state = new ReplicatedState(storage, hash, {
     commands,
     codec,
@@ -202,7 +207,15 @@ export function serverOf(copy, facts = {}) {
     server,
     raft,
     handlers,
-    parts: { kind: 'state', state, host, links, directory, closing: new AbortController().signal },
+    parts: {
+      kind: 'state',
+      acceptValues: [],
+      state,
+      host,
+      links,
+      directory,
+      closing: new AbortController().signal,
+    },
     ask: async (name, request) =>
       JSON.parse(await handlers.get(name)({}, Buffer.from(JSON.stringify(request)))),
     /** Publishes a status with the differences of `viewOf`. */

@@ -26,7 +26,7 @@ test.each([
 ])('only the leader of its term keeps the answer of an entry: leading %s', async (term, kept) => {
   const machine = listMachine();
   const host = hostOf({ logger: silentLogger }, () => 0);
-  const hooks = { leadingTerm: () => term, isSkipped: () => false };
+  const hooks = { leadingTerm: () => term, hasCaughtUp: () => true, isSkipped: () => false };
   const [parts, hash] = [{ host, hooks, codec: new Codec(host) }, new OutcomeHash()];
   const { stateMachine } = new ReplicatedState(
     await openMachine(machine, hash, parts),

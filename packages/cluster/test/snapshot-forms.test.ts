@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { OutcomeHash } from '../src/core/outcome-hash.js';
 import { MemoryStorage } from '../src/node/state/memory-storage.js';
+import { acceptValueIn } from './campaign/advice.js';
 import { simulatedCluster } from './simulated-cluster.js';
 
 const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 1) }, (_, at) => at + 1);
@@ -185,13 +186,17 @@ describe('a changed apply together with a renamed field', () => {
     expect(await (await app.settle()).readAll()).toEqual(['ann,bob']);
   });
 
-  test('lets no other outcomes count after the loss of the leader, until a member restarts', async () => {
+  test('lets no other outcomes count after the loss of the leader, until they are accepted', async () => {
     const { app, leader, followers } = await halfDeployed();
     app.remove(leader);
     await app.sleep(65_000);
     const { name } = app.leader();
     expect(app.problemAt(name)).toContain('restart this member');
     expect(followers.filter(app.isReady)).toEqual([]);
+    await app.deploy(SHOUTING, [name]);
+    await app.until(() => acceptValueIn(app.problemAt(name)), 90_000);
+    const recover = acceptValueIn(app.problemAt(name));
+    app.options.replicate[name] = { ...app.options.replicate[name], recover };
     await app.deploy(SHOUTING, [name]);
     await app.until(app.isWorking, 90_000);
     expect(await app.readAll()).toEqual(['ann,BOB']);

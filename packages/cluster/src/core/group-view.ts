@@ -105,6 +105,8 @@ export interface Report {
    * sends no samples of an image to a server that leaves the field out.
    */
   readonly unrepaired: string | null;
+  /** Only from a leader that refuses the outcomes of its replay: the value of `recover` that accepts them. */
+  readonly refusedReplay?: { readonly value: string; readonly isOnDisk: boolean } | undefined;
   /** The value of `recover` for a command that it cannot apply. */
   readonly failedAt?: string | undefined;
   readonly skipped: readonly string[];

@@ -16,6 +16,8 @@ export interface SavedHash extends Checkpoint {
   readonly differsAt?: number | undefined;
   /** The amount that an audit has added to `hash`, while the outcomes are not known to differ. */
   readonly auditOffset?: number | undefined;
+  /** The outcomes began to differ when a process applied the commands of an earlier one. */
+  readonly isReplayed?: true | undefined;
 }
 
 /**
@@ -31,6 +33,7 @@ export class OutcomeHash {
   #offset = 0;
   #differsAt: number | undefined;
   #auditOffset: number | undefined;
+  #isReplayed: true | undefined;
 
   get index(): number {
     return this.#index;
@@ -40,12 +43,22 @@ export class OutcomeHash {
     return this.#differsAt !== undefined;
   }
 
+  /** The last checkpoint that a replay has contradicted; undefined if the replica agrees, or differs otherwise. */
+  get replayDiffersAt(): number | undefined {
+    return this.#isReplayed && this.#differsAt;
+  }
+
   get checkpoint(): Checkpoint {
     return { index: this.#index, origin: this.#origin, hash: (this.#sum + this.#offset) | 0 };
   }
 
   get saved(): SavedHash {
-    return { differsAt: this.#differsAt, auditOffset: this.#auditOffset, ...this.checkpoint };
+    return {
+      differsAt: this.#differsAt,
+      auditOffset: this.#auditOffset,
+      isReplayed: this.#isReplayed,
+      ...this.checkpoint,
+    };
   }
 
   /** Takes the hash of a state that was opened or restored at `index`, if it has one. */
@@ -55,6 +68,7 @@ export class OutcomeHash {
     this.#offset = 0;
     this.#differsAt = saved.differsAt;
     this.#auditOffset = saved.auditOffset;
+    this.#isReplayed = saved.isReplayed;
     this.#keep(saved.index, saved.hash);
   }
 
@@ -88,7 +102,13 @@ export class OutcomeHash {
     if (((own.hash - (auditOffset ?? 0)) | 0) !== leader.hash) this.#auditOffset = undefined;
     const differed = this.differs;
     this.#differsAt = own.hash === leader.hash ? undefined : leader.index;
+    if (!this.differs) this.#isReplayed = undefined;
     return this.differs !== differed || this.#auditOffset !== auditOffset;
+  }
+
+  /** Attributes a difference of the outcomes to a replay. The verdict of an audit stays what it is. */
+  noteReplay(): void {
+    if (this.differs && this.#auditOffset === undefined) this.#isReplayed = true;
   }
 
   /** Records that an audit has found another state. The hash changes, so no comparison undoes that. */
@@ -110,6 +130,7 @@ export class OutcomeHash {
   accept(): void {
     this.#differsAt = undefined;
     this.#auditOffset = undefined;
+    this.#isReplayed = undefined;
   }
 
   #keep(index: number, sum: number): void {

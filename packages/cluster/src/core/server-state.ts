@@ -12,6 +12,7 @@ import {
 } from './member.js';
 import { leaderLinkProblem } from './placement/leader-link.js';
 import { lastResort } from './recovery.js';
+import { replayProblem } from './replay.js';
 import { neededDiskCount } from './stages.js';
 
 /** The states of a server. ADR 50 has their table, and the argument for its safety. */
@@ -28,6 +29,7 @@ export type ServerState =
   | 'no-leader'
   | 'few-voters'
   | 'no-progress'
+  | 'replay-differs'
   | 'unrepaired'
   | 'differs'
   | 'serving';
@@ -53,6 +55,7 @@ export const STATES: Readonly<Record<ServerState, StateRules>> = {
   'no-leader': { takesPart: true, staysReady: true },
   'few-voters': { takesPart: true, staysReady: true },
   'no-progress': { takesPart: true, staysReady: true },
+  'replay-differs': { takesPart: true, staysReady: false },
   unrepaired: { takesPart: true, staysReady: false },
   differs: { takesPart: true, staysReady: true },
   serving: { takesPart: true, staysReady: true },
@@ -209,11 +212,13 @@ function noProgress(view: GroupView): Condition | undefined {
 function differs(view: GroupView): Condition | undefined {
   const { own, log } = view;
   if (reportOf(view, own.id)?.differs !== true) return undefined;
+  const refusal = replayProblem(view);
+  if (refusal !== undefined) return { state: 'replay-differs', problem: refusal };
   const reason = reportOf(view, own.id)?.unrepaired;
   if (typeof reason === 'string') {
     const wayOut =
       reportOf(view, log.leaderId ?? '')?.differs === true
-        ? 'Start the member that has led before, with its directory. If that is lost, restart this member; after a minute, a copy with other outcomes then counts'
+        ? 'Start the member that has led before, with its directory. If that is lost, restart this member; after a minute, a copy with other outcomes then counts, or its status names the option that lets it count'
         : `Run the leader's program here, or this program on the leader; deploy a change of apply apart from a change of the snapshot's form. If both run the same program, let restore keep all that snapshot returns, or ${START_ANEW}`;
     const problem = `this member's copy differs from the group's, and its program cannot take the leader's: ${reason}. ${wayOut}`;
     return { state: 'unrepaired', problem };

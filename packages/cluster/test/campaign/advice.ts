@@ -3,8 +3,10 @@ import { label } from './checks.js';
 /** A process that has run this long is within reach of all members that are connected to it. */
 const KNOWN_AFTER_MS = 5_000;
 
-/** The value of `recover` that a message advises. */
-export const recoverValueIn = (text) => /recover: '(.+?)'/.exec(text ?? '')?.[1];
+/** The value of `recover` that a message advises, other than one that accepts a replay. */
+export const recoverValueIn = (text) => /recover: '(?!accept-)(.+?)'/.exec(text ?? '')?.[1];
+
+export const acceptValueIn = (text) => /recover: '(accept-.+?)'/.exec(text ?? '')?.[1];
 
 export const advisesEmptying = (text) => /empty (\w+ )?director/i.test(text ?? '');
 

@@ -7,7 +7,7 @@ import { FIRST } from './programs.js';
 const DAMAGED = -1;
 
 export const saysThatCopyDiffers = (text) =>
-  /copy differs|copy is replaced|copy counts/.test(text ?? '');
+  /copy differs|copy is replaced|copy counts|with other outcomes than/.test(text ?? '');
 
 /** A comparison of a deep tree would overflow the stack. */
 const comparable = (machine) => ({ ...stateOf(machine), tree: machine.tree !== null });

@@ -43,6 +43,8 @@ const ENTERING: Condition = { state: 'no-group', problem: 'this server is enteri
 
 export interface GroupServerParts extends GroupEntryParts {
   readonly closing: CancelSignal;
+  /** The values of the option `recover` that accept the outcomes of a replay. */
+  readonly acceptValues: readonly string[];
   /** No other member can come, so a founder waits for none. */
   readonly isPrivate: boolean;
   readonly onFault: (error: unknown) => void;

@@ -4,6 +4,7 @@ import { healthOf } from '../../core/health.js';
 import { type GroupedServer, serversWith, withoutCopies } from '../../core/member.js';
 import { survivedLoss } from '../../core/placement/survival.js';
 import { isOpenRecover } from '../../core/recovery.js';
+import { acceptValue } from '../../core/replay.js';
 import { skipValue } from '../../core/skip.js';
 import { PlacementWatch } from '../placement/placement-watch.js';
 import { DiskLimits } from './disk-limits.js';
@@ -134,6 +135,7 @@ export class Observer {
   #reportOf(status: RaftNodeStatus | undefined): Report {
     const { local, state, recover = '' } = this.#parts;
     const { lastTerm = 0, lastIndex = 0, leaderContactMs = 0, leader, isDiverged } = status ?? {};
+    const refusedAt = status?.role === 'leader' ? state.replay.refusedAt : undefined;
     return {
       last: { term: lastTerm, index: lastIndex },
       hasLeader:
@@ -146,6 +148,13 @@ export class Observer {
       appliedIndex: state.storage.appliedIndex,
       differs: state.hash.differs,
       unrepaired: state.unrepaired ?? null,
+      refusedReplay:
+        refusedAt === undefined
+          ? undefined
+          : {
+              value: acceptValue(local.own.group ?? '', refusedAt),
+              isOnDisk: state.storage.isOnDisk,
+            },
       failedAt: state.failedAt && skipValue(local.own.group ?? '', state.failedAt),
       skipped: local.own.skipped,
       disk: this.diskLimits.own,

@@ -1,7 +1,8 @@
 import { abandonValue, showsGroup, withoutAbandoned } from '../../core/founding.js';
-import { kindOf, recoverValues } from '../../core/group-kind.js';
+import { type GroupKind, kindOf, recoverValues } from '../../core/group-kind.js';
 import { type OwnServer, withoutCopies } from '../../core/member.js';
 import { OutcomeHash } from '../../core/outcome-hash.js';
+import { isAcceptValue } from '../../core/replay.js';
 import { isClusterError, reasonOf } from '../../errors.js';
 import type { ReplicateOptions } from '../../group.js';
 import type { Schema } from '../../schema.js';
@@ -63,7 +64,8 @@ export async function openReplica(options: ReplicaOptions, parts: ReplicaParts):
     const file = options.restoreFrom?.trim() || undefined;
     const { isOnDisk } = state.storage;
     const backup = await neededBackup(file, { own, recover, isOnDisk, ...parts });
-    const all = { ...parts, directory, state, recover, backup };
+    const acceptValues = recoverValues(kind, options.recover).filter(isAcceptValue);
+    const all = { ...parts, directory, state, recover, acceptValues, backup };
     server = new GroupServer({ ...own, backup: file && announcedBackup(backup) }, all);
     const replica = new Replica(server, commands, all);
     await server.start();
@@ -108,11 +110,13 @@ async function neededBackup(
   }
 }
 
-/** The value for this server's group. It warns if that can have no effect. */
+/** The value for this server's group, besides those that accept a replay. It warns if that can have no effect. */
 function recoverOf(given: string | undefined, own: OwnServer, host: Host): string | undefined {
-  const [value, second] = recoverValues(kindOf(own.id), given);
+  const valuesFor = (kind: GroupKind): readonly string[] =>
+    recoverValues(kind, given).filter((one) => !isAcceptValue(one));
+  const [value, second] = valuesFor(kindOf(own.id));
   // A malformed value counts as one for `replicate`, which this member may never call.
-  const first = value ?? recoverValues('state', given)[0];
+  const first = value ?? valuesFor('state')[0];
   if (first === undefined) return undefined;
   if (second !== undefined)
     host.logger.warn('recover takes one value for each group, so only the first one counts');

@@ -200,6 +200,25 @@ describe('the leadership', () => {
   );
 
   test.each([
+    [false, ['c']],
+    [true, []],
+    [undefined, []],
+  ])(
+    'is not kept by a replay that differs; for the other, isReplayed is %s',
+    async (isReplayed, next) => {
+      const scene = await succeeding({ b: 'absent' });
+      scene.peers.c.finding = () => ({ differs: true, isUnrepaired: false, isReplayed });
+      scene.copy.contradict();
+      scene.hash.noteReplay();
+      expect([await secondsToCount(scene), [...new Set(scene.transfers)]]).toEqual([
+        undefined,
+        next,
+      ]);
+      expect(scene.state.replay.refusedAt !== undefined).toBe(next.length === 0);
+    },
+  );
+
+  test.each([
     ['unrepaired', []],
     ['differs', ['c']],
   ])('never makes a copy count that could not be repaired; the other is %s', async (c, next) => {

@@ -69,6 +69,7 @@ export class Auditor {
         differs: state.hash.differs,
         finding,
         isUnrepaired: state.unrepaired !== undefined,
+        isReplayed: state.hash.replayDiffersAt !== undefined,
       };
     });
     handleReplicaCall(links, 'invalidate', async (index) => {

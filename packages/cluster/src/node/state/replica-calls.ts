@@ -12,6 +12,8 @@ export interface ReplicaReport {
   readonly finding?: Finding | undefined;
   /** Its outcomes differ, and a repair has failed. */
   readonly isUnrepaired: boolean;
+  /** Its outcomes began to differ in a replay. Release 0.10 does not tell. */
+  readonly isReplayed?: boolean | undefined;
 }
 
 /** The calls by which members compare their replicas, each with its request and its answer. */

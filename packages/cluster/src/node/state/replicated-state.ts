@@ -5,16 +5,14 @@ import {
   type StateMachineSnapshot,
 } from '@konsul/raft';
 import { createOccasionalLog, invariant, turnsOf } from '@konsul/runtime/internal';
-import type { Finding } from '../../core/audit.js';
 import type { LogPosition } from '../../core/member.js';
 import type { Checkpoint, OutcomeHash } from '../../core/outcome-hash.js';
-import type { Schema } from '../../schema.js';
 import { type Audit, decodeEntry, encodeFailure, SEND_AGAIN } from '../../wire/command-codec.js';
 import { textOfBytes } from '../../wire/json.js';
-import type { Codec } from '../codec.js';
-import type { Host } from '../host.js';
 import { TURN_MS } from '../turns.js';
+import { Replay } from './replay.js';
 import { type CommandResult, type CommandRules, runCommand, SKIPPED } from './run-command.js';
+import type { AppliedAudit, KeptReplica, StateParts } from './state-parts.js';
 import type { Samples, Storage } from './storage.js';
 
 /** A member that is further behind does not hash its state, since the leader would not wait for it. */
@@ -27,41 +25,6 @@ const FORGOTTEN = encodeFailure({
   message: 'the command was sent again after its answer had been dropped for lack of room',
 });
 
-/** The questions that a state has for its server. */
-export interface StateHooks {
-  /** The term in which this server leads. Nobody awaits the answers of other entries here. */
-  leadingTerm(): number | undefined;
-  /** The number of committed entries after an audit; 0 for one that this server leads. */
-  lagOf(index: number): number;
-  isSkipped(position: LogPosition): boolean;
-  /** Resolves if the group skips an entry that has failed, and otherwise rejects. */
-  onFailure(position: LogPosition, error: unknown): Promise<void>;
-}
-
-export interface StateParts {
-  readonly commands: Schema;
-  readonly codec: Codec;
-  readonly host: Host;
-  readonly hooks: StateHooks;
-}
-
-/** The last audit entry that a replica has applied. */
-export interface AppliedAudit {
-  readonly index: number;
-  readonly audit: Audit;
-  /** Undefined if the entry was too old to be worth the work. */
-  readonly finding: Finding | undefined;
-}
-
-/** A replica that stays, because the leader's image did not hash alike after its restore. */
-export interface KeptReplica {
-  readonly reason: string;
-  /** Otherwise only an audit has found a difference. */
-  readonly hasOtherOutcomes: boolean;
-  /** A program may have changed since, so the replica is audited again. */
-  readonly isDue: boolean;
-}
-
 /**
  * Raft's state machine. It stands before the storage, so that the state can be held still, and be
  * replaced by an image that is ahead of Raft. Results are outcomes in JSON.
@@ -72,7 +35,8 @@ export class ReplicatedState {
     Storage,
     'isOnDisk' | 'appliedIndex' | 'entryClock' | 'form' | 'nextPart' | 'size' | 'peak' | 'snapshot'
   >;
-  readonly hash: Pick<OutcomeHash, 'index' | 'differs' | 'checkpoint' | 'at'>;
+  readonly hash: Pick<OutcomeHash, 'index' | 'differs' | 'replayDiffersAt' | 'checkpoint' | 'at'>;
+  readonly replay: Replay;
   readonly #storage: Storage;
   readonly #hash: OutcomeHash;
   readonly #parts: StateParts;
@@ -94,6 +58,7 @@ export class ReplicatedState {
   constructor(storage: Storage, hash: OutcomeHash, parts: StateParts) {
     this.storage = this.#storage = storage;
     this.hash = this.#hash = hash;
+    this.replay = new Replay(hash, () => parts.hooks.hasCaughtUp());
     this.#parts = parts;
     this.#rules = {
       storage,
@@ -138,6 +103,14 @@ export class ReplicatedState {
   /** The reason why this replica cannot be repaired, while its outcomes differ. */
   get unrepaired(): string | undefined {
     return this.#hash.differs && this.#kept?.hasOtherOutcomes ? this.#kept.reason : undefined;
+  }
+
+  /**
+   * A snapshot would make the outcomes of a replay last, also under the earlier program. A replica that is
+   * `kept` has met a leader with the right state, and its log must not grow for ever.
+   */
+  get withholdsSnapshots(): boolean {
+    return this.replay.isUnconfirmed && this.#kept === undefined;
   }
 
   /** Sets the listener for commands and restores. It is called inside the change. */
@@ -322,6 +295,7 @@ export class ReplicatedState {
     this.#hash.add(index, result?.digest ?? 0);
     if (entry.audit === undefined) {
       this.#commandIndex = index;
+      this.replay.noteCommand();
       this.#onChange?.();
     } else this.#audit(entry.audit, index);
     return result?.markedText ?? text ?? FORGOTTEN;
@@ -332,6 +306,7 @@ export class ReplicatedState {
     const startMs = host.clock.nowMs();
     // This exposes a replay by another program, even if the leader of that time is gone.
     this.#hash.compare(audit.checkpoint);
+    this.replay.noteAudit();
     const lag = hooks.lagOf(index);
     const isRecent = lag === 0 || (lag <= AUDIT_LAG_MAX && this.isRested(CATCH_UP_FACTOR));
     const isWanted = isRecent && !this.#hash.differs;
@@ -347,6 +322,10 @@ export class ReplicatedState {
   async #snapshot(): Promise<StateMachineSnapshot> {
     if (this.#aheadIndex > 0)
       return failedImage(new RaftError('REFUSED', 'the state is ahead of the log'));
+    if (this.withholdsSnapshots)
+      return failedImage(
+        new RaftError('REFUSED', 'the outcomes of old commands are not confirmed'),
+      );
     try {
       return await this.hold(async () => {
         const storage = this.#storage;

@@ -3,14 +3,15 @@ import type { LogPosition } from '../../core/member.js';
 import { chooseSkip, skippedCommands, skipValue } from '../../core/skip.js';
 import { reasonOf } from '../../errors.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
-import type { StateHooks } from './replicated-state.js';
+import type { StateHooks } from './state-parts.js';
 
 const LASTING_MS = 3_000;
 
-type HookParts = Pick<GroupServerParts, 'host' | 'membership' | 'recover'>;
+type HookParts = Pick<GroupServerParts, 'kind' | 'host' | 'membership' | 'recover'>;
 
 /** @param server - is first called when Raft applies an entry. */
 export function stateHooks(server: () => GroupServer, parts: HookParts): StateHooks {
+  let oldLastIndex = Number.POSITIVE_INFINITY;
   return {
     leadingTerm() {
       const { isLeading, view } = server().status;
@@ -20,6 +21,16 @@ export function stateHooks(server: () => GroupServer, parts: HookParts): StateHo
       const { raft, leader } = server().status;
       if (server().isCurrentLeader()) return 0;
       return leader && raft ? raft.status().commitIndex - index : Number.POSITIVE_INFINITY;
+    },
+    hasCaughtUp() {
+      // The store's commands have the same outcome in every program.
+      if (parts.kind === 'store') return true;
+      const status = server().status.raft?.status();
+      if (status === undefined) return false;
+      // A leader may cut the end of that log.
+      oldLastIndex = Math.min(oldLastIndex, status.lastIndex);
+      const isLed = status.leader !== undefined && status.appliedTerm === status.term;
+      return isLed && status.appliedIndex >= oldLastIndex;
     },
     isSkipped(position) {
       const { skipped, group = '' } = server().own;

@@ -1,5 +1,6 @@
-import { allVoters, isClosing } from '../../core/group-view.js';
+import { allVoters, type GroupView, isClosing } from '../../core/group-view.js';
 import { PRESENT_MS } from '../../core/health.js';
+import { ACCEPT_ALWAYS, acceptValue } from '../../core/replay.js';
 import { successorOf } from '../../core/voters.js';
 import type { GroupServer, GroupServerParts } from '../group/group-server.js';
 import { within } from '../waiting.js';
@@ -33,7 +34,7 @@ export class Succession {
     this.#parts = parts;
     this.#startMs = parts.host.clock.nowMs();
     server.onChange(({ isLeading, state }) => {
-      const differs = state === 'differs' || state === 'unrepaired';
+      const differs = state === 'differs' || state === 'unrepaired' || state === 'replay-differs';
       if (!isLeading || !differs) this.#differsSinceMs = undefined;
       if (this.#pauseCount > 0 || !isLeading) return;
       if (differs) void this.#paused(() => this.#giveWay()).catch(() => undefined);
@@ -158,10 +159,27 @@ export class Succession {
     const allDiffer = others.every((voter) => answers.get(voter)?.differs === true);
     if (!allDiffer && host.clock.nowMs() < endMs) return;
     if (this.#parts.closing.aborted) return;
+    if (this.#lacksConsent(view)) {
+      // A voter that has run the commands when they were new has no earlier program to go back to.
+      const live = others.filter((voter) => {
+        const answer = answers.get(voter);
+        return answer?.isReplayed === false && !answer.isUnrepaired;
+      });
+      const next = successorOf(view, live);
+      return next === undefined ? state.replay.refuse() : raft?.transferLeadership(next);
+    }
     host.logger.error(
       "no voter that is here has the outcomes that callers were told, so this member's copy counts. A changed or random apply has run while the last leader did not close properly",
     );
     state.accept();
+  }
+
+  /** Whether this replica differs by a replay that the option `recover` does not accept. */
+  #lacksConsent({ own }: GroupView): boolean {
+    const { state, acceptValues } = this.#parts;
+    const differsAt = state.hash.replayDiffersAt;
+    if (differsAt === undefined || acceptValues.includes(ACCEPT_ALWAYS)) return false;
+    return !acceptValues.includes(acceptValue(own.group, differsAt));
   }
 
   async #paused(work: () => Promise<void>): Promise<void> {

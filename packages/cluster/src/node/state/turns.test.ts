@@ -58,7 +58,7 @@ function memoryMachine() {
 async function open(machine) {
   const clock = testClock();
   const host = { clock, rng: createSystemRng(), logger: silentLogger };
-  const hooks = { leadingTerm: () => 1, isSkipped: () => false };
+  const hooks = { leadingTerm: () => 1, hasCaughtUp: () => true, isSkipped: () => false };
   const [parts, hash] = [{ host, hooks, codec: new Codec(host) }, new OutcomeHash()];
   const { stateMachine } = new ReplicatedState(
     await openMachine(machine, hash, parts),

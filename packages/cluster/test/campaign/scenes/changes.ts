@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { acceptValueIn } from '../advice.js';
 import { saysThatCopyDiffers } from '../copies.js';
 import {
   MENDED,
@@ -65,8 +66,23 @@ const allAtOnce = (how) => async (operator) => {
   const names = operator.running();
   await operator[how](names, operator.pick([0, 5, 50, 500]));
   operator.start(names);
+  if (how === 'kill') await acceptRefusedReplay(operator, names);
   await operator.untilReady();
 };
+
+/** Only a kill of all members may lead to a refusal. Anywhere else, the scene fails as not ready. */
+async function acceptRefusedReplay(operator, names) {
+  const printed = () => names.map((name) => acceptValueIn(operator.problemOf(name))).find(Boolean);
+  await operator.waitFor(
+    () => printed() !== undefined || names.every(operator.sim.isReady),
+    60_000,
+  );
+  const recover = printed();
+  if (recover === undefined) return;
+  await operator.close(names);
+  operator.setRecover(names, recover);
+  operator.start(names);
+}
 
 const DEPLOYMENTS = [
   rolling('close'),
