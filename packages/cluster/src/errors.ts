@@ -14,7 +14,8 @@ import { isError } from '@konsul/runtime/internal';
  * - `TOO_LARGE`: such a value is past its limit.
  * - `OVERLOADED`: too many calls or commands are open. Try again later.
  * - `UNKNOWN_METHOD`: the member has no handler for the method.
- * - `UNREACHABLE`: the member cannot be reached, or failed during the call.
+ * - `UNREACHABLE`: the member cannot be reached, or failed during the call. Also for `peek` at a member
+ *   that has not loaded the store.
  * - `REMOTE`: the handler, or `apply`, threw; see {@link ClusterError.remote}.
  * - `TIMEOUT`: no answer came in time. The message gives the reason, if one is known.
  * - `ABORTED`: the caller's signal fired.
@@ -24,7 +25,7 @@ import { isError } from '@konsul/runtime/internal';
  * - `STORE_FULL`: the store, a map or a queue has reached its bound, and has refused new data.
  * - `LOCKED`: another caller holds the lock that was asked for with `ifFree`.
  * - `LEASE_LOST`: this process has lost its locks or jobs, and another one may have them. Also
- *   for a write with the signal of a lock or a job that is not held.
+ *   for a write under a lock or a job that is not held.
  * - `EXISTS`: a job with this id is in the queue, and `ifExists` is `throw`.
  * - `JOB_FAILED`: the job whose result was awaited has failed, or was cancelled.
  * - `NO_JOB`: that job does not exist, or has ended and was not kept.

@@ -120,7 +120,7 @@ test('sessions and Keyv work with a wrapper that has only map and transaction', 
   const wrapper = { map: store.map, transaction: store.transaction };
   await adapterOf(wrapper)('touch', RENEWED);
   expect(await other('get')).toEqual(RENEWED);
-  const cache = keyvStore(wrapper);
+  const cache = keyvStore(wrapper, { bytesMax: Infinity });
   expect(await sim.run(() => cache.set('k', 'v').then(() => cache.get('k')))).toBe('v');
 });
 
@@ -149,4 +149,19 @@ test('a set that only renews does not overtake the next call', async () => {
     await sim.sleep(500);
     expect(await own('get')).toEqual(next);
   }
+});
+
+test('renewals are written outside the lock of the request that has begun them', async () => {
+  const { sim, store, other } = await open();
+  const touch = promisify(sessionStore(store).touch);
+  const holding = store.lock('l', async (signal) => {
+    const resume = sim.hangDisk('n1');
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    await sim.pause(5_000).then(resume);
+    await sim.pause(30_000);
+    await touch('a', RENEWED);
+    await sim.pause(1_000);
+  });
+  expect((await sim.failure(() => holding)).code).toBe('LEASE_LOST');
+  expect(await other('get')).toEqual(RENEWED);
 });

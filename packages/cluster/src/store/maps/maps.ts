@@ -3,6 +3,7 @@ import { ClusterError, isClusterError, refuseOption } from '../../errors.js';
 import { checkArgument, checked, WAIT_RULES } from '../../options.js';
 import type { WaitOptions } from '../../wait-options.js';
 import type { StoreAccess } from '../access/store-access.js';
+import type { WriteLimits } from '../api/deadline.js';
 import {
   CLEAR_RULES,
   checkedKey,
@@ -14,15 +15,8 @@ import {
   SET_RULES,
   UPDATE_RULES,
 } from '../api/limits.js';
-import { pageOf } from '../api/pages.js';
-import type {
-  IncrementOptions,
-  ListOptions,
-  MapCalls,
-  StoreKey,
-  StoreMap,
-  Transaction,
-} from '../api/store.js';
+import { pageOf, uncut } from '../api/pages.js';
+import type { IncrementOptions, MapCalls, StoreKey, StoreMap, Transaction } from '../api/store.js';
 import { Values } from '../api/values.js';
 import { TABLES } from '../core/keys.js';
 import { KEEP_EXPIRY, NO_EXPIRY } from '../core/map-operations.js';
@@ -98,19 +92,21 @@ export class Maps {
     const spaceOf = (map: unknown): MapSpace =>
       this.#spaces.get(map as object) ?? refuseOption('tx takes a result of store.map first');
     const around = this.#nesting.attempts();
-    const deadline = this.#access.deadline(checked(options, WAIT_RULES));
+    const { fences } = this.#access;
+    const deadline = this.#access.deadline(fences.withLock(checked(options, WAIT_RULES)));
     const running = runTransaction(
       this.#access,
       async (attempt) => {
         const tx = attempt.transaction(spaceOf, jobs.callsOf(attempt));
         const result = await this.#nesting.call(attempt, work, tx);
         for (const key of attempt.writes.keys()) checkWrite(key, around);
+        if (attempt.jobs !== undefined) await attempt.replaceFailedJobs();
         return result;
       },
       deadline,
     );
     jobs.follow(running);
-    return this.#access.fences.track(deadline.signal, running) as Promise<Awaited<Result>>;
+    return fences.track(deadline, running) as Promise<Awaited<Result>>;
   }
 
   #readers({ space, values }: MapSpace): Pick<MapCalls, 'get' | 'ttl' | 'list'> {
@@ -126,9 +122,10 @@ export class Maps {
       },
       list: async (options) => {
         const given = checked(options, LIST_RULES);
-        return access.readPage(pageOf(space, given), given, {
+        const entries = await access.readPage<[string, unknown]>(pageOf(space, given), given, {
           convert: ({ key, value }) => [key.slice(space.length), values.output(value)],
         });
+        return uncut(entries, given);
       },
     };
   }
@@ -164,8 +161,10 @@ export class Maps {
         return this.#calls.update(this.#target(map, key), update, given) as never;
       },
       clear: async (options) => {
+        const { fences } = this.#access;
         const given = checked(options, CLEAR_RULES);
-        return this.#access.fences.track(given.signal, this.#clear(map, given));
+        const limits = fences.withLock(given);
+        return fences.track(limits, this.#clear(map, given.prefix, limits));
       },
     };
   }
@@ -178,7 +177,8 @@ export class Maps {
 
   async #clear(
     { space }: MapSpace,
-    { prefix, ...limits }: Pick<ListOptions, 'prefix'> & WaitOptions,
+    prefix: string | undefined,
+    limits: WriteLimits,
   ): Promise<void> {
     const access = this.#access;
     let after: string | undefined;
