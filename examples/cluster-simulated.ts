@@ -1,7 +1,7 @@
 import { type Cluster, silentLogger, startCluster } from '@konsul/cluster';
 import { World } from '@konsul/simulation';
 
-const world = new World({ seed: 1, defaults: '0.10' });
+const world = new World({ seed: 1 });
 const names = ['a', 'b', 'c'];
 const clusters = new Map<string, Cluster>();
 const gaps: string[] = [];

@@ -31,7 +31,7 @@ function runCounters(
   { checksRepeat = false, faultCountMax = 10 },
 ): Promise<void> {
   const link = { latency: { type: 'uniform', minMs: 1, maxMs: 10 } } as const;
-  const options = { seed, defaults: '0.10', interceptsNodeApis: true, link, checksRepeat } as const;
+  const options = { seed, interceptsNodeApis: true, link, checksRepeat } as const;
   return runWorld(options, async (world) => {
     world.dns.set('counters', NODES);
     const url = new URL(file, import.meta.url);

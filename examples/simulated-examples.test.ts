@@ -131,7 +131,6 @@ const urlOf = (file: string): URL => new URL(file, import.meta.url);
 function inWorld(work: (world: World) => Promise<void>, options = {}): Promise<void> {
   const usual = {
     seed: 1,
-    defaults: '0.10',
     interceptsNodeApis: true,
     checksRepeat: true,
   } as const;
@@ -207,29 +206,23 @@ describe.each([
   const file = urlOf('fixtures/simulated/lock.mjs');
   const args = [directory];
 
-  test.each(['0.9', '0.10'])(
-    'excludes a second opener, and ends with its process (%s)',
-    (defaults) =>
-      inWorld(
-        async (world) => {
-          const program = world.addProgram('a', file, { args, cwd });
-          const ends = [
-            () => world.crash('a', { type: 'process' }),
-            () => world.crash('a', { type: 'power' }),
-            () => program.kill('SIGTERM'),
-          ];
-          for (const end of ends) {
-            await world.runForAsync(1000);
-            end();
-            await world.runForAsync(1000);
-            world.restart('a');
-          }
-          await world.runForAsync(1000);
-          expect([program.stdout, program.stderr]).toEqual(['taken LOCKED\n'.repeat(4), '']);
-        },
-        { defaults },
-      ),
-  );
+  test('excludes a second opener, and ends with its process', () =>
+    inWorld(async (world) => {
+      const program = world.addProgram('a', file, { args, cwd });
+      const ends = [
+        () => world.crash('a', { type: 'process' }),
+        () => world.crash('a', { type: 'power' }),
+        () => program.kill('SIGTERM'),
+      ];
+      for (const end of ends) {
+        await world.runForAsync(1000);
+        end();
+        await world.runForAsync(1000);
+        world.restart('a');
+      }
+      await world.runForAsync(1000);
+      expect([program.stdout, program.stderr]).toEqual(['taken LOCKED\n'.repeat(4), '']);
+    }));
 
   // Elsewhere the lock asks `ps` about a process with the same id.
   test.runIf(process.platform === 'linux')(

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 
 /** A client greets its server every second. @returns whether only the server gets the last greeting. */
 async function reachesServer(plan: DeploymentPlan, resolves: 'once' | 'always'): Promise<boolean> {
-  const world = new World({ seed: 1, defaults: '0.10' });
+  const world = new World({ seed: 1 });
   world.dns.set('server.example', ['server']);
   const greeted: string[] = [];
   for (const name of ['server', 'stranger']) {

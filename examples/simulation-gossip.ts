@@ -31,7 +31,7 @@ class BidCore implements ProtocolCore<Input, Effect> {
 }
 
 function simulate(seed: number): { hash: string; agreedAfterMs: number } {
-  const world = new World({ seed, defaults: '0.10', link: { lossRatio: 0.05 } });
+  const world = new World({ seed, link: { lossRatio: 0.05 } });
   const names = ['ann', 'bob', 'cat', 'dan', 'eve'];
   const bidders = names.map((name, index) =>
     world.addCore<Input, Effect, BidCore>(name, (node, input) => {

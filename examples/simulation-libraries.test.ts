@@ -48,7 +48,7 @@ function subscribe(note: (text: string) => void): void {
 }
 
 async function simulate(seed: number): Promise<string> {
-  const world = new World({ seed, defaults: '0.10', interceptsNodeApis: true });
+  const world = new World({ seed, interceptsNodeApis: true });
   try {
     world.addNode('server', serve);
     world.addNode('writer', ({ trace }) => post(trace));

@@ -1,7 +1,7 @@
 import { World } from '@konsul/simulation';
 import { createSwim } from '@konsul/swim';
 
-const world = new World({ seed: 7, defaults: '0.10' });
+const world = new World({ seed: 7 });
 const names = ['ann', 'bob', 'cat'];
 const members = new Map<string, ReturnType<typeof createSwim>>();
 for (const name of names) {

@@ -66,7 +66,7 @@ async function testApp(name, app) {
 }
 
 function run(seed, work) {
-  const options = { seed, defaults: '0.10', interceptsNodeApis: true, link: LINK };
+  const options = { seed, interceptsNodeApis: true, link: LINK };
   return runWorld(options, async (world) => {
     const summary = await work(world);
     return { summary, hash: world.traceHash() };

@@ -42,7 +42,7 @@ async function shop(node) {
 
 async function writeDoubleCharge(pageFile) {
   const link = { latency: { type: 'uniform', minMs: 5, maxMs: 15 } };
-  const options = { seed: 3, defaults: '0.10', interceptsNodeApis: true, link, pageFile };
+  const options = { seed: 3, interceptsNodeApis: true, link, pageFile };
   const run = runWorld(options, async (world) => {
     const charges = [];
     world.addNode('bank', bank(charges));
@@ -78,7 +78,7 @@ async function writeLongRun(file) {
 
 /** Three programs with a store under TLS. The last one loses its network, and then its calls. */
 async function writeCutCluster(pageFile) {
-  const options = { seed: 1, defaults: '0.10', interceptsNodeApis: true, pageFile };
+  const options = { seed: 1, interceptsNodeApis: true, pageFile };
   const run = runWorld({ ...options, checksRepeat: true }, async (world) => {
     const names = ['a', 'b', 'c'];
     const env = { CLUSTER_SECRET: SECRET, PEERS: 'app' };
@@ -94,7 +94,7 @@ async function writeCutCluster(pageFile) {
 
 /** A program appends without a sync, and the power fails long before the test does. */
 async function writeLostWrite(pageFile) {
-  const options = { seed: 1, defaults: '0.10', interceptsNodeApis: true, pageFile };
+  const options = { seed: 1, interceptsNodeApis: true, pageFile };
   const run = runWorld(options, async (world) => {
     const save = ({ incarnation }) => {
       if (incarnation === 0) setTimeout(() => appendFileSync('items.db', 'item\n'), 100);

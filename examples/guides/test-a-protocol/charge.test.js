@@ -9,7 +9,7 @@ const plans = faultPlans(fc, {
 });
 
 async function chargesOnce(plan) {
-  await runWorld({ seed: 1, defaults: '0.10', interceptsNodeApis: true }, async (world) => {
+  await runWorld({ seed: 1, interceptsNodeApis: true }, async (world) => {
     const server = world.addProgram('server', 'server.js');
     const client = world.addProgram('client', 'client.js', { args: ['server'] });
     applyFaultPlan(world, plan);

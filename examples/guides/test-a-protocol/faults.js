@@ -2,7 +2,7 @@ import { applyFaultPlan, formatFaultPlan, generateFaultPlan, World } from '@kons
 import { pay } from './coins.js';
 
 for (let seed = 1; seed <= 100; seed += 1) {
-  const world = new World({ seed, defaults: '0.10' });
+  const world = new World({ seed });
   const taken = pay(world);
   const nodes = ['ann', 'bob'];
   const types = ['partition', 'block', 'pause'];

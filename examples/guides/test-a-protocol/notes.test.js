@@ -17,6 +17,6 @@ async function keepsNote(world) {
 }
 
 test('an acknowledged note survives a power failure', { timeout: 120_000 }, async () => {
-  const options = { defaults: '0.10', interceptsNodeApis: true, pageFile: 'failure.html' };
+  const options = { interceptsNodeApis: true, pageFile: 'failure.html' };
   for (let seed = 1; seed <= 10; seed += 1) await runWorld({ ...options, seed }, keepsNote);
 });

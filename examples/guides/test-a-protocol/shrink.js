@@ -5,7 +5,7 @@ import { pay } from './coins.js';
 const plans = faultPlans(fc, { nodes: ['ann', 'bob'], types: ['block'], durationMs: 500 });
 
 const hasFive = fc.property(plans, (plan) => {
-  const world = new World({ seed: 1, defaults: '0.10' });
+  const world = new World({ seed: 1 });
   const taken = pay(world);
   applyFaultPlan(world, plan);
   world.run(5000);

@@ -1,7 +1,7 @@
 import { simulateFederation } from '@konsul/agent/testing';
 import { redeem } from './vouchers.js';
 
-const federation = await simulateFederation({ seed: 1, acl: false, world: { defaults: '0.10' } });
+const federation = await simulateFederation({ seed: 1, acl: false });
 const shop = (datacenter) => ({
   fetch: federation.agent(datacenter).fetch,
   sleep: federation.sleep,

@@ -5,7 +5,7 @@ const { redeem } = await import(process.argv[2]);
 
 async function hasOneWinner({ victim, atMs }) {
   const latency = { type: 'fixed', ms: 50 };
-  const options = { seed: 1, acl: false, latency, world: { defaults: '0.10' } };
+  const options = { seed: 1, acl: false, latency };
   const federation = await simulateFederation(options);
   const { world, sleep } = federation;
   const shop = (datacenter) => ({ fetch: federation.agent(datacenter).fetch, sleep });

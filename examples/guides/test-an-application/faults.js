@@ -14,7 +14,7 @@ async function everyVoucherHasOneWinner({ agent, sleep, isOver }) {
 
 const scripts = faultScripts(fc, { datacenters: ['east', 'west'], delayMs: 80, spanMs: 500 });
 const property = fc.property(scripts, (script) =>
-  runWithFaults(script, everyVoucherHasOneWinner, { acl: false, world: { defaults: '0.10' } }),
+  runWithFaults(script, everyVoucherHasOneWinner, { acl: false }),
 );
 await fc.assert(property, { seed: 1, numRuns: 10 }).then(
   () => console.log('it holds under 10 scripts'),

@@ -14,9 +14,7 @@ export function firstNames(volume: DiskVolume, image?: DiskImage, owner?: DiskOw
   const saved = image === undefined ? new DiskNames(volume) : contentOf(image);
   if (saved instanceof TreeNames) {
     if (owner !== undefined) return saved.copy(volume, owner);
-    refuseOption(
-      "this disk image needs a world with interceptsNodeApis and defaults: '0.9' or later",
-    );
+    refuseOption('this disk image needs a world with interceptsNodeApis');
   }
   if (owner === undefined || !(saved instanceof DiskNames)) return saved.copy(volume);
   const names = new TreeNames(new FileTree(owner, volume));

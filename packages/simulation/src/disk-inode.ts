@@ -171,7 +171,7 @@ export class DiskInode {
     this.#pending.push(change);
     this.#bytesUntilMerge -= memoryOf([change]);
     const isDue = this.#bytesUntilMerge < 0 || this.#pending.length > this.#mergeAtCount;
-    if (isDue && this.#volume.mergesChanges) this.#merge();
+    if (isDue) this.#merge();
     this.onChange?.();
     return change;
   }

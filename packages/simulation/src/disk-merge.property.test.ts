@@ -4,6 +4,7 @@ import { expect } from 'vitest';
 import { DiskInode } from './disk-inode.js';
 import { DiskNames } from './disk-names.js';
 import { DiskVolume } from './disk-volume.js';
+import { SparseBytes } from './sparse-bytes.js';
 
 /** Makes a power failure keep none or all of a file's changes. */
 const always = (number: number) => ({ uint32: () => number });
@@ -18,22 +19,27 @@ const steps = fc.array(fc.record({ type, position: place, length: place }), {
 test.prop([steps, fc.nat(60), fc.constantFrom('none', 'all')], { numRuns: 40 })(
   'merged writes leave the same synced and the same newest content, also if a sync overlaps them',
   (steps, syncAt, keeps) => {
-    const [plain, merged] = (['0.9', '0.10'] as const).map((defaults) => {
-      const inode = new DiskInode(new DiskVolume(defaults));
-      let complete = () => {};
-      for (const [at, { type, position, length }] of steps.entries()) {
-        const bytes = Buffer.alloc(length, at + 1);
-        if (at === syncAt) complete = inode.beginSync();
-        if (type === 'truncate') inode.truncate(position);
-        else if (type === 'durable') inode.beginSyncOf(inode.write(position, bytes))();
-        else inode.write(type === 'append' ? inode.sizeBytes : position, bytes);
-      }
-      complete();
-      const { unsyncedBytes, lostBytes } = inode.crash(KEEPS[keeps]);
-      expect(lostBytes).toBe(keeps === 'all' ? 0 : unsyncedBytes);
-      return Buffer.from(inode.read(0, inode.sizeBytes));
-    });
-    expect(merged?.equals(plain as Buffer)).toBe(true);
+    const inode = new DiskInode(new DiskVolume());
+    const plain = new SparseBytes();
+    let complete = () => {};
+    for (const [at, step] of steps.entries()) {
+      const { type } = step;
+      const bytes = Buffer.alloc(step.length, at + 1);
+      const position = type === 'append' ? inode.sizeBytes : step.position;
+      if (at === syncAt) complete = inode.beginSync();
+      if (type === 'truncate') inode.truncate(position);
+      else if (type === 'durable') inode.beginSyncOf(inode.write(position, bytes))();
+      else inode.write(position, bytes);
+      const isSynced = type === 'durable' || (at < syncAt && syncAt < steps.length);
+      if (keeps === 'none' && !isSynced) continue;
+      if (type === 'truncate') plain.truncate(position);
+      else plain.write(position, bytes);
+    }
+    complete();
+    const { unsyncedBytes, lostBytes } = inode.crash(KEEPS[keeps]);
+    expect(lostBytes).toBe(keeps === 'all' ? 0 : unsyncedBytes);
+    const merged = Buffer.from(inode.read(0, inode.sizeBytes));
+    expect(merged.equals(plain.read(0, plain.sizeBytes))).toBe(true);
   },
 );
 
@@ -43,7 +49,7 @@ const moves = fc.array(fc.tuple(path, path), { minLength: 40, maxLength: 80 });
 test.prop([moves, fc.nat(), fc.boolean()], { numRuns: 60 })(
   'merged names survive as they were at one moment, and as they are after a sync',
   (moves, seed, syncs) => {
-    const volume = new DiskVolume('0.10');
+    const volume = new DiskVolume();
     const names = new DiskNames(volume);
     const ids = new Map<DiskInode | undefined, number>();
     const state = () =>

@@ -14,7 +14,7 @@ function causeMerge(inode: DiskInode): void {
 }
 
 it('a durable write that a merge overtakes survives a power failure', () => {
-  const inode = new DiskInode(new DiskVolume('0.10'));
+  const inode = new DiskInode(new DiskVolume());
   const complete = inode.beginSyncOf(inode.write(0, Buffer.from('kept')));
   causeMerge(inode);
   complete();
@@ -25,7 +25,7 @@ it('a durable write that a merge overtakes survives a power failure', () => {
 it('a merge tears no sector in the middle of a write', () => {
   const firstSectors = new Set<string>();
   for (let seed = 0; seed < 30; seed += 1) {
-    const inode = new DiskInode(new DiskVolume('0.10'));
+    const inode = new DiskInode(new DiskVolume());
     inode.write(0, Buffer.alloc(2048, 1));
     inode.write(1024, Buffer.alloc(1024, 2));
     inode.write(4096, Buffer.alloc(1, 3));
@@ -40,7 +40,7 @@ it('a merge tears no sector in the middle of a write', () => {
 });
 
 it('a sync of a directory that a file has passed through makes the merged renames durable', () => {
-  const volume = new DiskVolume('0.10');
+  const volume = new DiskVolume();
   const names = new DiskNames(volume);
   const inode = new DiskInode(volume);
   names.link('a/file', inode);
@@ -55,7 +55,7 @@ it('a sync of a directory that a file has passed through makes the merged rename
 });
 
 it('a sync of a directory leaves out the names that were made after it began', () => {
-  const names = new DiskNames(new DiskVolume('0.10'));
+  const names = new DiskNames(new DiskVolume());
   names.link('a/early', new DiskInode());
   const complete = names.beginSync('a');
   names.link('a/late', new DiskInode());

@@ -50,11 +50,7 @@ export class DiskNames implements Names {
   readonly #directories = new Set(['/', '.']);
 
   constructor(volume: DiskVolume) {
-    this.#pending = new PendingNames(
-      volume,
-      ({ key, entry }) => put(this.#durable, key, entry),
-      volume.mergesChanges,
-    );
+    this.#pending = new PendingNames(volume, ({ key, entry }) => put(this.#durable, key, entry));
   }
 
   get(path: string): DiskInode | undefined {

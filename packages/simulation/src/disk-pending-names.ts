@@ -14,20 +14,13 @@ export class PendingNames<Directory, Entry> {
   #changes: NameChange<Directory, Entry>[] = [];
   readonly #volume: DiskVolume;
   readonly #makeDurable: (link: NameLink<Directory, Entry>) => void;
-  readonly #syncsEarlier: boolean;
   #lastBatch = 0;
   #replacementCount = 0;
   #mergedAtBytes = 0;
 
-  /** @param syncsEarlier - whether a sync also reaches the earlier changes that share a key with its own. */
-  constructor(
-    volume: DiskVolume,
-    makeDurable: (link: NameLink<Directory, Entry>) => void,
-    syncsEarlier: boolean,
-  ) {
+  constructor(volume: DiskVolume, makeDurable: (link: NameLink<Directory, Entry>) => void) {
     this.#volume = volume;
     this.#makeDurable = makeDurable;
-    this.#syncsEarlier = syncsEarlier;
   }
 
   /** The entries that only a power failure may bring back are among these. */
@@ -40,7 +33,7 @@ export class PendingNames<Directory, Entry> {
     this.#lastBatch += 1;
     const keys = [...links.map(({ key }) => key), ...sharedKeys];
     this.#changes.push({ links, keys, batch: this.#lastBatch });
-    if (!this.#volume.mergesChanges || links.every(({ wasFree }) => wasFree)) return;
+    if (links.every(({ wasFree }) => wasFree)) return;
     this.#replacementCount += 1;
     const countMax = Math.max(REPLACEMENT_COUNT_MAX, this.#changes.length / 4);
     const writtenBytes = this.#volume.writtenBytes - this.#mergedAtBytes;
@@ -73,7 +66,7 @@ export class PendingNames<Directory, Entry> {
     for (const change of [...this.#changes].reverse()) {
       if (!isSynced(change) && !change.keys.some(isNeeded)) continue;
       synced.add(change);
-      if (this.#syncsEarlier) for (const key of change.keys) keys.add(key);
+      for (const key of change.keys) keys.add(key);
     }
     for (const { links } of [...synced].reverse())
       for (const link of links) this.#makeDurable(link);

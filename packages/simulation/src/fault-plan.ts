@@ -31,7 +31,7 @@ export type Fault =
     }
   | { readonly type: 'pause'; readonly node: string }
   /**
-   * The node goes down, and starts again when the fault ends. From `defaults: '0.9'` on, no fault starts a
+   * The node goes down, and starts again when the fault ends. No fault starts a
    * program that has exited with 0. With `'0.10'`, the crash of a program in a plan may wait for half of its
    * duration, in order to fall into a synchronous file call.
    */

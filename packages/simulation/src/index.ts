@@ -99,6 +99,5 @@ export { VirtualClock } from './virtual-clock.js';
 export { VirtualDisk } from './virtual-disk.js';
 export type { Checker } from './world.js';
 export { World } from './world.js';
-export type { WorldDefaults } from './world-defaults.js';
 export type { CrashOptions, CrashType } from './world-node.js';
-export type { WorldOptions } from './world-options.js';
+export type { WorldDefaults, WorldOptions } from './world-options.js';

@@ -1,8 +1,7 @@
 import type { World } from './world.js';
-import { hasDefaultsOf } from './world-defaults.js';
 
 /** Starts a node at the end of a fault. A program that has finished stays down, or it would do its work twice. */
 export function restartAfterFault(world: World, name: string): void {
-  if (!hasDefaultsOf('0.9', world) || !world.hasFinished(name)) world.restart(name);
+  if (!world.hasFinished(name)) world.restart(name);
   else world.note(name, 'stays down, since it has exited with 0');
 }

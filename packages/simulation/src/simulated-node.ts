@@ -81,7 +81,7 @@ export interface NodeOptions extends ClockViewOptions {
   readonly files?: Readonly<Record<string, string | Uint8Array>> | undefined;
   /**
    * The working directory at each start. It is made on the node's disk if it is missing. It needs
-   * `interceptsNodeApis` and `defaults: '0.9'` or later. Default: that of the test.
+   * `interceptsNodeApis`. Default: that of the test.
    */
   readonly cwd?: string | URL | undefined;
 }

@@ -8,7 +8,6 @@ import { type DiskState, newDiskState, type VirtualDiskOptions } from './disk-st
 import { DiskVolume } from './disk-volume.js';
 import type { DiskOwner } from './files/file-tree.js';
 import type { Undo } from './network-faults.js';
-import type { WorldDefaults } from './world-defaults.js';
 
 /**
  * A simulated disk that gives exactly the guarantees of {@link Disk} and no more. After a crash,
@@ -27,15 +26,9 @@ export class VirtualDisk implements Disk {
   /**
    * @param image - the files that the disk begins with. Default none.
    * @param owner - set by a world in which a node's `node:fs` uses this disk.
-   * @param defaults - those of the disk's world.
    */
-  constructor(
-    options: VirtualDiskOptions,
-    image?: DiskImage,
-    owner?: DiskOwner,
-    defaults?: WorldDefaults,
-  ) {
-    const volume = new DiskVolume(defaults);
+  constructor(options: VirtualDiskOptions, image?: DiskImage, owner?: DiskOwner) {
+    const volume = new DiskVolume();
     this.#state = newDiskState(options, volume, firstNames(volume, image, owner));
     this.#current = this.#createSession(options.clock);
   }
@@ -100,8 +93,8 @@ export class VirtualDisk implements Disk {
 
   /**
    * Calls `watcher` with the bytes of each write once they are durable: by a sync, or because a crash
-   * has kept them whole. A test can so tell what the disk holds at the moment of an answer. With
-   * `defaults: '0.10'`, a long series of unsynced writes can come joined, and without overwritten bytes.
+   * has kept them whole. A test can so tell what the disk holds at the moment of an answer.
+   * A long series of unsynced writes can come joined, and without overwritten bytes.
    */
   watchDurable(watcher: (bytes: Uint8Array) => void): Undo {
     this.#state.volume.watchers.add(watcher);

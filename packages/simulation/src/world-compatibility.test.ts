@@ -10,6 +10,7 @@ test('faults work on a stand-in for a world that has only the methods they call'
   const world = {
     clock,
     addressOf: () => '10.0.0.1',
+    hasFinished: () => false,
     crash: () => calls.push('crash'),
     restart: () => calls.push('restart'),
     setClockRate: (_: string, rate: number) => calls.push(`rate ${rate}`),
@@ -29,11 +30,4 @@ test('the methods of a world call each other through its replaced methods', asyn
   await expect(world.complete(new Promise(() => undefined), 1)).rejects.toThrow('PROMISE_STUCK');
   await world.close();
   expect(spies.map((spy) => spy.mock.calls.length)).toEqual([1, 1, 1, 2, 1]);
-});
-
-test('with the defaults of 0.8, an error ends with the exact lines of the trace', () => {
-  const world = new World({ seed: 1 });
-  world.note('a', 'two\nlines');
-  world.clock.schedule(1, () => expect(1).toBe(2));
-  expect(() => world.run(1)).toThrow(/last events:\n0.000 a: two\nlines$/);
 });

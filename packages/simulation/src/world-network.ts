@@ -1,12 +1,10 @@
 import { type Endpoint, formatEndpoint, type Rng } from '@konsul/runtime/internal';
 import { recordMessages } from './explain/message-recorder.js';
-import { timelineOf } from './explain/timeline.js';
 import { MemoryNetwork } from './memory-network.js';
 import type { NetworkEvent } from './network-options.js';
 import type { SimulatedDns } from './simulated-dns.js';
 import { checksum, type Trace } from './trace.js';
 import type { VirtualClock } from './virtual-clock.js';
-import { hasDefaultsOf } from './world-defaults.js';
 import type { WorldOptions } from './world-options.js';
 
 /** The parts of a world that its network uses. */
@@ -28,7 +26,6 @@ export function createWorldNetwork(
   const hasChecksums = !options.interceptsNodeApis;
   const traceEvent = (event: NetworkEvent): void =>
     world.note('net', describeNetworkEvent(event, nameOfAddress, hasChecksums));
-  timelineOf(world.trace).printsLabels = hasDefaultsOf('0.10', options);
   return new MemoryNetwork({
     ...options.network,
     clock: world.clock,

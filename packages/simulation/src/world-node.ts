@@ -12,7 +12,6 @@ import { type Boot, createSimulatedNode, type ResolvingHost } from './simulated-
 import type { VirtualClock } from './virtual-clock.js';
 import { VirtualDisk } from './virtual-disk.js';
 import { type WaitingCrash, WaitingCrashes } from './waiting-crashes.js';
-import { hasDefaultsOf, type WorldDefaults } from './world-defaults.js';
 
 /** The extent of a crash: the whole machine, or only the process. */
 export type CrashType = 'power' | 'process';
@@ -39,7 +38,6 @@ export interface WorldNodeOptions {
   readonly resolve: (host: string) => readonly string[] | undefined;
   readonly rng: (concern: string) => Rng;
   readonly trace: (text: string) => void;
-  readonly defaults: WorldDefaults;
   readonly timeline: Timeline;
   readonly fail: (error: unknown) => void;
 }
@@ -106,10 +104,7 @@ export class WorldNode {
       resolve,
       realWork: this.#options.realWork,
       rng: rng(`${incarnation}`),
-      disk: this.disk.session(
-        view,
-        hasDefaultsOf('0.9', this.#options) ? this.#options.trace : undefined,
-      ),
+      disk: this.disk.session(view, this.#options.trace),
       trace: (text) => {
         if (isCurrent()) this.#options.trace(text);
       },
@@ -234,11 +229,10 @@ export class WorldNode {
       rng,
       files: { cwd },
       trace,
-      defaults,
     } = this.#options;
     const wallMs = (): number => (this.#view ?? clock).wallMs();
     const takeCrash = (): WaitingCrash | undefined => this.waitingCrashes.take(clock.nowMs());
     const owner = cwd === undefined ? undefined : { cwd, wallMs, trace, takeCrash };
-    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock }, image, owner, defaults);
+    return new VirtualDisk({ ...diskOptions, rng: rng(concern), clock }, image, owner);
   }
 }

@@ -4,16 +4,14 @@ import type { LinkOptions } from './network-link.js';
 import type { MemoryNetworkOptions, NetworkEvent } from './network-options.js';
 import { refuseOption } from './simulation-error.js';
 import type { TraceOptions } from './trace.js';
-import { isWorldDefaults, type WorldDefaults } from './world-defaults.js';
+
+/** The release that has last changed the behaviour of a world. */
+export type WorldDefaults = '0.10';
 
 export interface WorldOptions {
   /** Determines everything that happens in the run. */
   readonly seed: number;
-  /**
-   * Set `'0.10'` in new tests. With `interceptsNodeApis`, each node then writes files only to its virtual
-   * disk, and programs behave more like real ones. `'0.9'` and `'0.8'` keep the results of older
-   * tests. With `'0.8'`, the default, synchronous file calls use the real disk.
-   */
+  /** Has no effect: every world behaves as one with `'0.10'`. */
   readonly defaults?: WorldDefaults | undefined;
   /** Options of every link, unless overridden. */
   readonly link?: LinkOptions;
@@ -34,13 +32,15 @@ export interface WorldOptions {
    */
   readonly trapsAmbient?: boolean;
   /**
-   * Whether a simulated event causes a warning when it uses `node:timers/promises`, `AbortSignal.timeout`,
-   * an asynchronous file or a real socket. Default true, unless `interceptsNodeApis` is set.
+   * Whether to watch for real I/O, at the same times as `trapsAmbient`. A change of a real file, a real
+   * socket or a child process then fails the run, even if the code catches the error. An asynchronous
+   * read, `node:timers/promises` and `AbortSignal.timeout` cause a warning. Default true, unless
+   * `interceptsNodeApis` is set.
    */
   readonly warnsOfRealIo?: boolean;
   /**
    * Runs code that was not written for the simulator. Inside a node, Node's timers, time, randomness,
-   * `node:net`, `node:dgram`, `node:http` and `fetch` follow that node, and other real I/O fails the run.
+   * `node:fs`, `node:net`, `node:dgram`, `node:http` and `fetch` follow that node, and other real I/O fails the run.
    * Use the world's asynchronous methods, and `close` it to restore the globals. Default false.
    */
   readonly interceptsNodeApis?: boolean;
@@ -76,7 +76,7 @@ export const LINK_RULES: OptionRules<LinkOptions> = {
 const RULES: OptionRules<WorldOptions> = {
   required: { seed: option.integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER) },
   optional: {
-    defaults: option.rule("'0.8', '0.9' or '0.10'", isWorldDefaults),
+    defaults: option.rule("left out, or '0.10'", (release) => release === '0.10'),
     link: nestedOptions(LINK_RULES),
     network: nestedOptions<WorldNetworkOptions>({
       required: {},

@@ -4,22 +4,17 @@ import { printableLines } from './explain/printable.js';
 import { type Timeline, timelineOf } from './explain/timeline.js';
 import { SimulationError, type SimulationErrorCode } from './simulation-error.js';
 import type { Trace } from './trace.js';
-import { hasDefaultsOf, type WorldDefaults } from './world-defaults.js';
-
-const FAILURE_TRACE_LINES = 20;
 
 /** Decides whether a run has failed, and keeps its first failure. */
 export class WorldVerdict<Subject> {
   readonly #checkers: { readonly name: string; readonly check: (subject: Subject) => void }[] = [];
   readonly #trace: Trace;
   readonly #where: () => string;
-  readonly #printsEscapes: boolean;
   readonly #timeline: Timeline;
 
-  constructor(trace: Trace, where: () => string, defaults: WorldDefaults) {
+  constructor(trace: Trace, where: () => string) {
     this.#trace = trace;
     this.#where = where;
-    this.#printsEscapes = hasDefaultsOf('0.9', { defaults });
     this.#timeline = timelineOf(trace);
   }
 
@@ -57,14 +52,8 @@ export class WorldVerdict<Subject> {
 
   error(code: SimulationErrorCode, what: string, cause: unknown): SimulationError {
     const text = String(cause instanceof Error ? cause.message : (cause ?? ''));
-    const reason = this.#printsEscapes ? printableLines(text, text.length) : text;
-    const message = `${this.#where()}: ${what}: ${reason}\n${this.#lastEvents()}`;
+    const reason = printableLines(text, text.length);
+    const message = `${this.#where()}: ${what}: ${reason}\n${lastEventsText(this.#trace)}`;
     return new SimulationError(code, message, { cause });
-  }
-
-  /** Programs of 0.8 may expect exactly the last lines of the trace. */
-  #lastEvents(): string {
-    if (this.#printsEscapes) return lastEventsText(this.#trace);
-    return `last events:\n${this.#trace.lines(FAILURE_TRACE_LINES).join('\n')}`;
   }
 }

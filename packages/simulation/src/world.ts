@@ -19,13 +19,12 @@ import { checksum, Trace } from './trace.js';
 import { VirtualClock } from './virtual-clock.js';
 import type { VirtualDisk } from './virtual-disk.js';
 import { instantAfter, requireCrash, requireJump } from './world-checks.js';
-import { hasDefaultsOf, type WorldDefaults } from './world-defaults.js';
 import { WorldGuards } from './world-guards.js';
 import { WorldLinks } from './world-links.js';
 import { createWorldNetwork } from './world-network.js';
 import { type CrashOptions, WorldNode } from './world-node.js';
 import { WorldNodes } from './world-nodes.js';
-import { checkWorldOptions, type WorldOptions } from './world-options.js';
+import { checkWorldOptions, type WorldDefaults, type WorldOptions } from './world-options.js';
 import { WorldRunner } from './world-runner.js';
 import { WorldVerdict } from './world-verdict.js';
 
@@ -47,7 +46,7 @@ const NODE_NAME = /^[^\s|>/*]+$/;
  */
 export class World {
   readonly seed: number;
-  readonly defaults: WorldDefaults;
+  readonly defaults: WorldDefaults = '0.10';
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly dns: SimulatedDns = new SimulatedDns((name) => this.#nodes.runningAt(name));
@@ -69,11 +68,12 @@ export class World {
     checkWorldOptions(options);
     this.#options = options;
     this.seed = options.seed;
-    this.defaults = options.defaults ?? '0.8';
     this.trace = new Trace(options.trace);
     this.#timeline = timelineOf(this.trace);
-    this.#verdict = new WorldVerdict(this.trace, this.#where, this.defaults);
-    this.#guards = new WorldGuards(options);
+    this.#verdict = new WorldVerdict(this.trace, this.#where);
+    this.#guards = new WorldGuards(options, (error) =>
+      this.#verdict.fail('NODE_FAULT', 'an event used the real machine', error),
+    );
     const { shufflesTies = true, wallStartMs } = options;
     this.clock = new VirtualClock({
       ...(shufflesTies ? { tieRng: this.rng('ties') } : {}),
@@ -89,7 +89,7 @@ export class World {
       timeline: this.#timeline,
     });
     if (options.interceptsNodeApis) {
-      this.#interception = new Interception(this.#nodes, this.dns, this.defaults);
+      this.#interception = new Interception(this.#nodes, this.dns);
       this.#programs = new Programs(this.#nodes);
     }
     this.#runner = new WorldRunner<World>({
@@ -134,7 +134,6 @@ export class World {
       resolve: (host) => this.dns.resolve(host, name),
       rng: (concern) => this.rng(`node/${name}/${concern}`),
       trace: (text) => this.note(name, text),
-      defaults: this.defaults,
       timeline: this.#timeline,
       fail: (error) => this.#verdict.fail('NODE_FAULT', `node ${name} threw`, error),
     });
@@ -151,10 +150,8 @@ export class World {
    */
   addProgram(name: string, file: string | URL, options: ProgramOptions = {}): SimulatedProgram {
     const programs = this.#programs ?? refuseOption('addProgram needs interceptsNodeApis: true');
-    if (options?.files !== undefined && !hasDefaultsOf('0.9', this))
-      refuseOption("a program sees its files only in a world with defaults: '0.9' or later");
     const program = programs.add(name, file, options, (boot) => this.addNode(name, boot, options));
-    if (hasDefaultsOf('0.10', this)) allowInterruptions(this, name, this.#nodes.get(name));
+    allowInterruptions(this, name, this.#nodes.get(name));
     return program;
   }
 
@@ -204,13 +201,13 @@ export class World {
   }
 
   /**
-   * Ends a node's process without warning. Has no effect when the node is down, except that with
-   * `defaults: '0.9'` or later a power failure still reaches the disk after an exit or a kill.
+   * Ends a node's process without warning. Has no effect when the node is down, except that a
+   * power failure still reaches the disk after an exit or a kill.
    */
   crash(name: string, options: CrashOptions = {}): void {
     requireCrash(options);
     const { type = 'power' } = options;
-    if (type === 'power' && hasDefaultsOf('0.9', this)) this.#nodes.get(name).cutPower();
+    if (type === 'power') this.#nodes.get(name).cutPower();
     else this.#nodes.get(name).crash(type);
   }
 
@@ -357,8 +354,7 @@ export class World {
   async close(): Promise<void> {
     this.#timeline.close();
     // The disk of a program that has ended stays as it is, so that the test can read it.
-    for (const name of this.nodeNames())
-      if (!hasDefaultsOf('0.9', this) || this.isRunning(name)) this.crash(name);
+    for (const name of this.nodeNames()) if (this.isRunning(name)) this.crash(name);
     await nextTurn();
     await this.#interception?.close();
   }

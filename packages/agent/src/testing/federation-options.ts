@@ -40,7 +40,7 @@ export interface FederationOptions {
   readonly onLog?: (agent: AgentPlace, line: string) => void;
   /** The heap of an agent's process, whose figures the test sets. Default: none. */
   readonly heap?: (agent: AgentPlace) => HostHeap | undefined;
-  /** Further options of the world, such as `defaults: '0.10'` or latencies of the disks. */
+  /** Further options of the world, such as latencies of the disks. */
   readonly world?: Omit<WorldOptions, 'seed'>;
 }
 

@@ -42,16 +42,14 @@ describe('a run', () => {
     await expect(runWithFaults(TWO, forever, { graceMs: 1000 })).rejects.toThrow('PROMISE_STUCK');
   });
 
-  test('explains a failure with the defaults of 0.9, and leaves its message alone without', async () => {
+  test('explains a failure', async () => {
     const script =
       'seed 4\nshape wan servers=1 clients=0 delay=2ms datacenters=east\nat 0ms for 5ms pause east-server1';
     const fail = async ({ sleep }: FederationUnderFaults) => {
       await sleep(10);
       throw new Error('wrong');
     };
-    await expect(runWithFaults(script, fail)).rejects.toThrow(/^wrong$/);
-    const options = { world: { defaults: '0.9' }, checksRepeat: true } as const;
-    const { message } = await runWithFaults(script, fail, options).catch((error) => error);
+    const { message } = await runWithFaults(script, fail).catch((error) => error);
     expect(message).toMatch(/^wrong\n\nseed 4 at .*\nlast events:\n.*east-server1: resume\n/s);
     expect(message).toContain(`fault plan:\n${script}\n`);
   });

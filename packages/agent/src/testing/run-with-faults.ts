@@ -1,4 +1,3 @@
-import process from 'node:process';
 import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import {
   type ExplainOptions,
@@ -69,8 +68,8 @@ const SCRIPT = option.rule(
  * Starts the federation of a script, and runs `work` on virtual time while the script's faults hit
  * the agents. The same script and work give the same run.
  *
- * With `world: { defaults: '0.9' }`, `pageFile` or `checksRepeat`, an error gets the seed, the end of
- * the trace and the script, as in `runWorld` of `@konsul/simulation`.
+ * An error gets the seed, the end of the trace and the script, as in
+ * `runWorld` of `@konsul/simulation`.
  *
  * @param script - a value of `faultScripts`, or the text that fast-check has printed for it.
  * @returns the result of `work`. The run ends with the work, even if faults are still to come.
@@ -90,11 +89,7 @@ export async function runWithFaults<Value>(
   const parsed = typeof script === 'string' ? parseFaultScript(script) : script;
   const { pageFile, checksRepeat, ...others } = options;
   const run = (watch: WatchWorld): Promise<Value> => runScript(parsed, work, others, watch);
-  // A test of 0.8 may compare the whole message of an error.
-  const isExplained =
-    (options.world?.defaults ?? '0.8') !== '0.8' ||
-    (pageFile ?? checksRepeat ?? process.env['KONSUL_SIM_CHECK_REPEAT']) !== undefined;
-  return await (isExplained ? explainRun({ pageFile, checksRepeat }, run) : run(() => undefined));
+  return await explainRun({ pageFile, checksRepeat }, run);
 }
 
 async function runScript<Value>(

@@ -11,7 +11,6 @@ import { runSimulation, type SimulationResult } from '../sim/run-simulation.js';
 import { simulationReport, summaryLines } from '../sim/simulation-report.js';
 import { integer } from '../sim/words.js';
 import type { SimulatedProtocol } from '../simulated-protocol.js';
-import { isWorldDefaults, type WorldDefaults } from '../world-defaults.js';
 import { loadProtocol } from './load-protocol.js';
 import { progressLines } from './progress.js';
 
@@ -26,7 +25,6 @@ const HELP = `konsul-sim: runs a cluster that a text file describes, on virtual 
   --members N        replaces the number of members, in the same proportions
   --protocol MODULE  the protocol: a file or package with an export 'protocol' that starts members
                      (default @konsul/swim/simulated)
-  --defaults 0.10    as the option of a world; members have no disk, so only error messages change
   --out DIR          directory for the report (default FILE.report)
 
 A file has one statement per line; # begins a comment.
@@ -118,7 +116,6 @@ interface Call {
   readonly seedCount: number;
   readonly memberCount: number | undefined;
   readonly protocol: string | undefined;
-  readonly defaults: WorldDefaults | undefined;
   readonly outFolder: string | undefined;
 }
 
@@ -126,8 +123,8 @@ function readCall(args: readonly string[]): Call {
   const { flags, words, isHelpAsked } = readWords(args);
   const [command = 'help', file = '', ...others] = words;
   const { seed, seeds, members, protocol, defaults, out } = flags;
-  if (defaults !== undefined && !isWorldDefaults(defaults)) {
-    throw new Error(`--defaults must be 0.8, 0.9 or 0.10; it is ${defaults}`);
+  if (defaults !== undefined && defaults !== '0.10') {
+    throw new Error(`--defaults must be left out, or 0.10; it is ${defaults}`);
   }
   const call: Omit<Call, 'command'> = {
     file,
@@ -136,7 +133,6 @@ function readCall(args: readonly string[]): Call {
     memberCount:
       members === undefined ? undefined : integer('--members', members, [1, MEMBER_COUNT_MAX]),
     protocol,
-    defaults,
     outFolder: out,
   };
   if (isHelpAsked || command === 'help') return { ...call, command: 'help' };
@@ -267,7 +263,6 @@ async function run(
       { ...description, seed },
       {
         protocol,
-        defaults: call.defaults,
         ...(console.isTerminal === true
           ? { progress: progressLines({ seed, durationMs, tell: report }) }
           : {}),

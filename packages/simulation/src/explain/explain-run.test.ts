@@ -61,7 +61,7 @@ at 5ms for 10ms pause a
 
   test('fails if a node has thrown, though nothing ran afterwards, and lists the events once', async () => {
     const error = await failureOf(
-      runWorld({ seed: 1, defaults: '0.9' }, (world) => {
+      runWorld({ seed: 1 }, (world) => {
         world.addNode('a', () => {
           throw new Error('broken\b');
         });

@@ -1,7 +1,7 @@
 import type { Trace } from '../trace.js';
 import { type NamedEvent, namedEvents } from './named-events.js';
 import { printableLine } from './printable.js';
-import { type Band, type Timeline, timelineOf } from './timeline.js';
+import { type Band, timelineOf } from './timeline.js';
 
 const TAIL_LINE_COUNT = 30;
 const FAULT_COUNT_MAX = 8;
@@ -16,26 +16,13 @@ const FAULT_END = /^\S+ \S+: (start \d+$|resume$|end of )/;
 /** The end of the trace for a terminal, after the latest faults, losses and calls that came before it. */
 export function lastEventsText(trace: Trace): string {
   const timeline = timelineOf(trace);
-  const events = timeline.printsLabels ? namedEvents(timeline) : tracedEvents(timeline);
+  const events = namedEvents(timeline);
   const tailStart = Math.max(0, events.length - TAIL_LINE_COUNT);
   const causes = possibleCauses(timeline.bands, events.slice(0, tailStart));
   const earlier = causes.length === 0 ? [] : [...causes, '…'];
   const tail = events.slice(tailStart).map(({ text }) => text);
   const shown = [...earlier, ...tail].map((line) => printableLine(line, LINE_LENGTH_MAX));
   return shown.length === 0 ? 'last events: none' : `last events:\n${shown.join('\n')}`;
-}
-
-/** The lines of the trace, with no names but those of HTTP. */
-function tracedEvents(timeline: Timeline): NamedEvent[] {
-  const { firstLine, lines } = timeline.keptLines(Number.POSITIVE_INFINITY);
-  const summaries = new Map<number | undefined, string>();
-  for (const { endLine, summary } of timeline.messages) {
-    if (summary !== undefined) summaries.set(endLine, ` (${summary})`);
-  }
-  return lines.map((text, index) => {
-    const line = firstLine + index;
-    return { line, text: text + (summaries.get(line) ?? ''), kind: undefined };
-  });
 }
 
 /** Each kind has its own limit, so that a frequent one does not displace the others. */

@@ -66,12 +66,6 @@ export interface Band {
   lastLine: number | undefined;
 }
 
-/** The lines that the trace still has, without those of `world.close`. */
-export interface KeptLines {
-  readonly firstLine: number;
-  readonly lines: readonly string[];
-}
-
 const PRUNE_COUNT_MIN = 1024;
 const timelines = new WeakMap<Trace, Timeline>();
 
@@ -104,8 +98,6 @@ export class Timeline {
   /** Records an event of a node's protocol. Undefined if the world does not trace its network. */
   onLabel: ((node: string, label: Label) => void) | undefined;
   onClose: (() => void) | undefined;
-  /** Whether errors name the messages of protocols. Earlier releases print the lines of the trace. */
-  printsLabels = false;
   /** The failure of a node or a checker that has ended the run. */
   failure: Error | undefined;
   /** Whether a method of the world has thrown `failure`. */
@@ -172,15 +164,6 @@ export class Timeline {
       ({ kind, line }) => line >= (kind === 'heartbeat' ? firstHeartbeatLine : firstLine),
     );
     return { firstLine, firstHeartbeatLine, endLine, lines, messages, events };
-  }
-
-  keptLines(countMax: number): KeptLines {
-    const { lineCount } = this.#trace;
-    const endLine = this.#closedAtLine ?? lineCount;
-    const closingCount = lineCount - endLine;
-    const all = this.#trace.lines(countMax + closingCount);
-    const lines = all.slice(0, Math.max(0, all.length - closingCount));
-    return { firstLine: endLine - lines.length, lines };
   }
 
   get #count(): number {

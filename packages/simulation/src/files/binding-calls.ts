@@ -5,7 +5,7 @@ import { checkCopy, copyFile, overwriteFile } from './copy.js';
 import { type Entry, errorNumberOf, fail, pathOf } from './entries.js';
 import { fileHandle } from './file-handle.js';
 import * as names from './name-calls.js';
-import { openFile } from './open.js';
+import { isForChange, openFile } from './open.js';
 import { AfterSync, type OpenFile, type Position } from './open-file.js';
 import { type Path, type ProcessFiles, UMASK } from './process-files.js';
 import { DIRENT_TYPES, statFsValues, statValues } from './stats.js';
@@ -274,3 +274,7 @@ export const BINDING_CALLS: Readonly<Record<string, BindingCall>> = {
   futimes: changes('futime', 'd...', setting(setTimes)),
   lutimes: changes('lutime', 'p...', setting(setTimes, false)),
 };
+
+export function isChanging({ kind, shape }: BindingCall, values: unknown[]): boolean {
+  return kind !== 'read' || (shape[1] === 'f' && isForChange(Number(values[1])));
+}

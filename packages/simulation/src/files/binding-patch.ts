@@ -2,17 +2,16 @@ import { fstatSync } from 'node:fs';
 import { binding, realProcess } from '../node-apis/internals.js';
 import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
 import type { Call, Patches } from '../node-apis/patches.js';
-import { BINDING_CALLS, type BindingCall } from './binding-calls.js';
+import { BINDING_CALLS, type BindingCall, isChanging } from './binding-calls.js';
 import { adoptReadFile, type ReadFileContext } from './file-handle.js';
 import { patchFileJobs } from './file-jobs.js';
 import { performChangeNow, wasInterrupted } from './interruption.js';
 import { isCalledByJest } from './jest-calls.js';
 import { refuseOwnModule } from './module-files.js';
-import { isForChange } from './open.js';
 import { type Done, type FileCall, performLater, performNow, performPromised } from './perform.js';
-import { DESCRIPTOR_RANGE, filesOf, hasOwnFiles, type Path } from './process-files.js';
+import { DESCRIPTOR_RANGE, filesOf, type Path } from './process-files.js';
 import { STATS_FIELD_COUNT } from './stats.js';
-import { warnOfRealDisk, withFiles } from './with-files.js';
+import { withFiles } from './with-files.js';
 
 /** The object by which Node passes a callback to the binding. */
 interface FileRequest {
@@ -74,11 +73,6 @@ function route(found: FileBinding, name: string, { node, real }: Call, values: u
   const known = Object.hasOwn(BINDING_CALLS, name) ? BINDING_CALLS[name] : undefined;
   const isChange = known === undefined || isChanging(known, values);
   const isOutput = (values[0] === 1 || values[0] === 2) && /^(write|f(data)?sync)/.test(name);
-  if (!hasOwnFiles(node)) {
-    const isWrite = isChange && !isOutput && name !== 'cpSyncCheckPaths';
-    if (isWrite && !isCalledByJest()) warnOfRealDisk(node);
-    return real(...values);
-  }
   const request = values.find((value) => value instanceof found.FSReqCallback);
   const isPromised = values.includes(found.kUsePromises);
   if (request === undefined && !isPromised && isCalledByJest()) {
@@ -126,10 +120,6 @@ function describe(
     fd,
     run: () => run(filesOf(node), ...(values as never[])),
   };
-}
-
-function isChanging({ kind, shape }: BindingCall, values: unknown[]): boolean {
-  return kind !== 'read' || (shape[1] === 'f' && isForChange(Number(values[1])));
 }
 
 /** Whether this version of Node calls the function as the known ones do. */

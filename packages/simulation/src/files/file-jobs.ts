@@ -3,7 +3,6 @@ import fs from 'node:fs';
 import { binding } from '../node-apis/internals.js';
 import type { Patches } from '../node-apis/patches.js';
 import type { Done } from './perform.js';
-import { hasOwnFiles } from './process-files.js';
 import { constructInNodes, withFiles } from './with-files.js';
 
 interface Job {
@@ -23,9 +22,7 @@ const NO_DESCRIPTOR = -1;
 /** For the promises, which look the classes up at each call. */
 export function patchFileJobs(patches: Patches, native: object): void {
   const replace = (name: string, create: (...values: never[]) => Job): void =>
-    constructInNodes(patches, native, name, (node, ...values) =>
-      hasOwnFiles(node) ? create(...values) : undefined,
-    );
+    constructInNodes(patches, native, name, (_, ...values) => create(...values));
   replace('ReadFileJob', (path: string, flag: number) =>
     job(path, { flag }, (fd, done) => fs.readFile(fd, done)),
   );

@@ -3,7 +3,6 @@ import { DiskInode } from '../disk-inode.js';
 import type { DiskVolume } from '../disk-volume.js';
 import { checksum } from '../trace.js';
 import type { WaitingCrash } from '../waiting-crashes.js';
-import { hasDefaultsOf } from '../world-defaults.js';
 import {
   type Attributes,
   attributes,
@@ -235,10 +234,8 @@ export class FileTree {
     if (change.links.some(([{ directory }]) => directory.linkCount === 0)) fail('ENOENT');
     const formers = change.links.map(([{ directory, name }]) => directory.seen.get(name));
     this.journal.add(change);
-    if (hasDefaultsOf('0.10', this.#volume)) {
-      for (const entry of [...formers, ...change.links.map(([, linked]) => linked)])
-        if (entry !== undefined) entry.ctimeMs = this.owner.wallMs();
-    }
+    for (const entry of [...formers, ...change.links.map(([, linked]) => linked)])
+      if (entry !== undefined) entry.ctimeMs = this.owner.wallMs();
     for (const [at, [place]] of change.links.entries()) {
       place.directory.mtimeMs = this.owner.wallMs();
       place.directory.ctimeMs = place.directory.mtimeMs;

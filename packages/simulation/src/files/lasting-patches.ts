@@ -1,6 +1,5 @@
 import type { ProcessWorld } from '../node-apis/node-process.js';
 import { Patches } from '../node-apis/patches.js';
-import { hasDefaultsOf } from '../world-defaults.js';
 import { patchFileBinding } from './binding-patch.js';
 import { patchOtherWriters } from './other-writers.js';
 
@@ -10,7 +9,7 @@ let worldCount = 0;
 
 /**
  * Patches all that can change the real disk. A callback of a node can outlive its world, and must not pass for the
- * test. Its context holds the world, so the patches stay until a world with files has been collected.
+ * test. Its context holds the world, so the patches stay until the world has been collected.
  * @returns a function to call when the world has closed.
  */
 export function guardRealDisk(world: ProcessWorld): () => void {
@@ -19,7 +18,7 @@ export function guardRealDisk(world: ProcessWorld): () => void {
     patchOtherWriters(patches);
   }
   worldCount += 1;
-  return () => (hasDefaultsOf('0.9', world) ? closedWorlds.register(world, undefined) : release());
+  return () => closedWorlds.register(world, undefined);
 }
 
 /** Named imports stay as they are: at the time of a collection, an update would pick up the mocks of some test. */

@@ -20,15 +20,13 @@ const DIRECTORY_MOVES = ['directory moves'];
 /** Changes the names of a tree so that a power failure can still undo them. */
 export class NameJournal {
   readonly pending: PendingNames<Directory, Entry>;
-  readonly #volume: DiskVolume;
 
   constructor(volume: DiskVolume) {
-    this.#volume = volume;
     const makeDurable = ({ place, entry }: Link): void => {
       put(place.directory.durable, place, entry);
       this.#forgetIfUnused(place.directory.durable, place);
     };
-    this.pending = new PendingNames(volume, makeDurable, true);
+    this.pending = new PendingNames(volume, makeDurable);
   }
 
   add({ kind, links }: TreeChange): void {
@@ -68,7 +66,7 @@ export class NameJournal {
   /** A removed name needs its place in the listing only to hide a real entry. */
   #forgetIfUnused(listing: Listing, place: Place): void {
     const isRemoved = listing.get(place.name) === undefined;
-    if (this.#volume.mergesChanges && isRemoved && !hasRealEntry(place)) listing.delete(place.name);
+    if (isRemoved && !hasRealEntry(place)) listing.delete(place.name);
   }
 }
 

@@ -5,7 +5,6 @@ import { outsideNodes } from '../node-apis/node-process.js';
 import { isFile } from '../programs/package-files.js';
 import type { NodeOptions } from '../simulated-node.js';
 import { checkArgument, refuseOption, requireOption } from '../simulation-error.js';
-import { hasDefaultsOf } from '../world-defaults.js';
 import type { WorldOptions } from '../world-options.js';
 
 export interface NodeFiles {
@@ -17,9 +16,8 @@ export interface NodeFiles {
 /** @throws SimulationError `OPTION_INVALID`. */
 export function nodeFiles({ files = {}, cwd }: NodeOptions, world: WorldOptions): NodeFiles {
   checkArgument('files', files, option.group);
-  if (!world.interceptsNodeApis || !hasDefaultsOf('0.9', world)) {
-    if (cwd !== undefined)
-      refuseOption("cwd needs interceptsNodeApis and defaults: '0.9' or later");
+  if (!world.interceptsNodeApis) {
+    if (cwd !== undefined) refuseOption('cwd needs interceptsNodeApis');
     return { prepared: files, cwd };
   }
   const isUrl = String(cwd).startsWith('file:');

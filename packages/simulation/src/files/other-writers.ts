@@ -1,11 +1,11 @@
 // The parts of Node that write files without the binding `fs`.
 import process from 'node:process';
 import { binding, realProcess } from '../node-apis/internals.js';
-import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
+import type { NodeProcess } from '../node-apis/node-process.js';
 import type { Patches } from '../node-apis/patches.js';
 import { builtin } from '../node-apis/real-io.js';
 import { realModule } from '../programs/real-node.js';
-import { filesOf, hasOwnFiles } from './process-files.js';
+import { filesOf } from './process-files.js';
 import { patchSqlite } from './sqlite.js';
 import { withFiles } from './with-files.js';
 
@@ -32,7 +32,7 @@ export function patchOtherWriters(patches: Patches): void {
       withFiles(patches, owner, name, ({ files }) => files.refuse(`${prefix}.${name}`));
   }
   // The public functions are refused anyway, but a module can have taken them before the world.
-  patches.since09(binding<object>('spawn_sync'), 'spawn', ({ node }) =>
+  patches.inNodes(binding<object>('spawn_sync'), 'spawn', ({ node }) =>
     node.refuse('child_process.spawnSync'),
   );
   patches.listen(realProcess, 'newListener', dropAtClose);
@@ -46,15 +46,12 @@ export function patchOtherWriters(patches: Patches): void {
   // Without this flag, `localStorage` has no file.
   if (!`${realProcess.execArgv} ${process.env['NODE_OPTIONS']}`.includes('--localstorage-file'))
     return;
-  patches.perNode(globalThis, 'localStorage', (node) => {
-    if (hasOwnFiles(node)) filesOf(node).refuse('localStorage');
-    return { value: outsideNodes(() => Reflect.get(globalThis, 'localStorage')) };
-  });
+  patches.perNode(globalThis, 'localStorage', (node) => filesOf(node).refuse('localStorage'));
 }
 
 /** Node calls the listeners of the process's end outside of all nodes, where they would save to the real disk. */
 function dropAtClose(node: NodeProcess, event: string | symbol, listener: () => void): void {
-  if (hasOwnFiles(node) && /^(exit$|beforeExit$|SIG)/.test(String(event)))
+  if (/^(exit$|beforeExit$|SIG)/.test(String(event)))
     node.cleanups.add(() => realProcess.off(event, listener));
 }
 

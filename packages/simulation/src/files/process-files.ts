@@ -6,7 +6,6 @@ import { newDiskState } from '../disk-state.js';
 import { DiskVolume } from '../disk-volume.js';
 import { type NodeProcess, outsideNodes, perProcess } from '../node-apis/node-process.js';
 import { checksum } from '../trace.js';
-import { hasDefaultsOf } from '../world-defaults.js';
 import { type Directory, type Entry, errorNumberOf, fail, type Place, pathOf } from './entries.js';
 import { type FileTree, type Found, TEMPORARY_FOLDER } from './file-tree.js';
 import { OpenFile } from './open-file.js';
@@ -18,17 +17,6 @@ export type Path = string | Uint8Array;
 export const DESCRIPTOR_RANGE = 1_000_000;
 const RANGE_COUNT = 2000;
 export const UMASK = 0o022;
-
-export function hasOwnFiles(node: NodeProcess): boolean {
-  return hasDefaultsOf('0.9', node.world);
-}
-
-/** Fails the run for a call that only a node with files of its own can make. */
-export function refuseWithoutFiles(node: NodeProcess, call: string): never {
-  const error = new Error(`${call} is not simulated unless the world has defaults: '0.9' or later`);
-  node.host.fail(error);
-  throw error;
-}
 
 /** The state that Linux keeps about the files of one process. */
 export class ProcessFiles {
@@ -127,12 +115,8 @@ export class ProcessFiles {
 
   /** Copies the files and descriptors as they are. @returns a function after which all calls use the copy. */
   prepareCopy(): () => void {
-    const {
-      options,
-      faults,
-      volume: { defaults },
-    } = this.disk.state;
-    const volume = new DiskVolume(defaults);
+    const { options, faults } = this.disk.state;
+    const volume = new DiskVolume();
     const [tree, copyOf] = this.tree.scratchCopy(volume);
     const scratch = { ...options, rng: this.node.host.rng };
     const state = newDiskState(scratch, volume, new TreeNames(tree), faults.copy());

@@ -1,13 +1,11 @@
 import { currentProcess, type NodeProcess } from '../node-apis/node-process.js';
 import { asProgramCall } from './interruption.js';
-import { hasOwnFiles } from './process-files.js';
 
 /**
  * Ties the functions in a program's copy of `node:fs` or `node:fs/promises` to its node. A finalizer, or a listener
  * that the test calls, runs outside of the node, and would reach the real disk.
  */
 export function tieToNode(node: NodeProcess, copy: object, promises?: () => object): void {
-  if (!hasOwnFiles(node)) return;
   const tie = (name: string, value: () => unknown): unknown =>
     new Proxy(value, {
       apply(real, self, values) {

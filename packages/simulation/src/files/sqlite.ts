@@ -1,8 +1,8 @@
 // SQLite reaches files, the clock and random numbers from native code. A node may use it only in memory.
 import { outsideNodes } from '../node-apis/node-process.js';
 import type { Patches } from '../node-apis/patches.js';
-import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';
-import { constructInNodes, warnOfRealDisk, withFiles } from './with-files.js';
+import { filesOf, type ProcessFiles } from './process-files.js';
+import { constructInNodes, withFiles } from './with-files.js';
 
 interface Database {
   location(): string | null;
@@ -36,12 +36,9 @@ export function patchSqlite(patches: Patches, sqlite: object): void {
   const Real: DatabaseClass = Reflect.get(sqlite, 'DatabaseSync');
   const { prototype } = Real;
   for (const name of ['DatabaseSync', 'Database']) {
-    constructInNodes(patches, sqlite, name, (node, path: unknown) => {
-      if (path === ':memory:') return undefined;
-      if (hasOwnFiles(node)) filesOf(node).refuse('node:sqlite on a file');
-      warnOfRealDisk(node);
-      return undefined;
-    });
+    constructInNodes(patches, sqlite, name, (node, path: unknown) =>
+      path === ':memory:' ? undefined : filesOf(node).refuse('node:sqlite on a file'),
+    );
   }
   withFiles(patches, sqlite, 'backup', ({ files }) => files.refuse('backup of node:sqlite'));
   for (const name of ['loadExtension', 'createTagStore'])

@@ -1,9 +1,8 @@
-import { warnOnce } from '@konsul/runtime/internal';
-import { currentProcess, type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
+import { currentProcess, type NodeProcess } from '../node-apis/node-process.js';
 import type { Call, Patches } from '../node-apis/patches.js';
-import { filesOf, hasOwnFiles, type ProcessFiles } from './process-files.js';
+import { filesOf, type ProcessFiles } from './process-files.js';
 
-/** Replaces a function for the nodes that have files of their own. */
+/** Replaces a function for callers inside a node, and passes it the node's files. */
 export function withFiles(
   patches: Patches,
   owner: object,
@@ -11,9 +10,7 @@ export function withFiles(
   simulated: (call: Call & { readonly files: ProcessFiles }, ...values: never[]) => unknown,
 ): void {
   patches.inNodes(owner, name, (call, ...values) =>
-    hasOwnFiles(call.node)
-      ? simulated({ ...call, files: filesOf(call.node) }, ...values)
-      : call.real(...values),
+    simulated({ ...call, files: filesOf(call.node) }, ...values),
   );
 }
 
@@ -31,15 +28,6 @@ export function constructInNodes(
     return (node && simulated(node, ...values)) ?? Reflect.construct(original, values, target);
   };
   patches.set(owner, name, new Proxy(original, { construct }));
-}
-
-export function warnOfRealDisk(node: NodeProcess): void {
-  outsideNodes(() =>
-    warnOnce(
-      `node ${node.host.name} wrote to the real disk, which all nodes share and no fault reaches. ` +
-        "Create the world with defaults: '0.10', so that each node writes to its virtual disk.",
-    ),
-  );
 }
 
 /** Passes the outcome of a promise to a callback. */

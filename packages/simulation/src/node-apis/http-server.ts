@@ -2,7 +2,6 @@ import type { Server as HttpServer } from 'node:http';
 import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Server, Socket } from 'node:net';
 import tls from 'node:tls';
-import { hasDefaultsOf } from '../world-defaults.js';
 import { symbolOf } from './internals.js';
 import type { NodeProcess } from './node-process.js';
 import type { Timeout } from './timers.js';
@@ -28,7 +27,7 @@ export function watchHttpServer(node: NodeProcess, server: Server): void {
   if ('updateSettings' in server) server.prependListener('stream', addDate);
   if (!('connectionsCheckingInterval' in server)) return;
   watchTimeouts(node, server as unknown as HttpServer);
-  if (hasDefaultsOf('0.10', node.world)) orderConnections(server);
+  orderConnections(server);
 }
 
 /** Node lists idle connections by their addresses in memory, and so would close them in an order that no seed determines. */

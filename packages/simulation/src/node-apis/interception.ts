@@ -4,7 +4,6 @@ import { patchFiles } from '../files/patch-files.js';
 import type { SimulatedDns } from '../simulated-dns.js';
 import type { Boot, ResolvingHost } from '../simulated-node.js';
 import { refuseOption } from '../simulation-error.js';
-import { hasDefaultsOf, type WorldDefaults } from '../world-defaults.js';
 import type { WorldNodes } from '../world-nodes.js';
 import { boundHost } from './bound-host.js';
 import { patchCertificates } from './certificates.js';
@@ -68,7 +67,6 @@ let restoreSettings: (() => void) | undefined;
  * two runs, a test can resume a node's code, which would then reach the real network.
  */
 export class Interception implements ProcessWorld {
-  readonly defaults: WorldDefaults;
   readonly turns: RealTurns = new RealTurns();
   readonly #nodes: WorldNodes;
   readonly #dns: SimulatedDns;
@@ -77,14 +75,13 @@ export class Interception implements ProcessWorld {
   readonly #endGuard: () => void;
   #isClosed = false;
 
-  constructor(nodes: WorldNodes, dns: SimulatedDns, defaults: WorldDefaults) {
-    this.defaults = defaults;
+  constructor(nodes: WorldNodes, dns: SimulatedDns) {
     this.#nodes = nodes;
     this.#dns = dns;
     this.#endGuard = guardRealDisk(this);
     if (openCount === 0) uninstall = install();
     openCount += 1;
-    if (hasDefaultsOf('0.9', this)) restoreSettings ??= saveSharedSettings();
+    restoreSettings ??= saveSharedSettings();
   }
 
   get isClosed(): boolean {

@@ -3,7 +3,6 @@
 import os from 'node:os';
 import process from 'node:process';
 import v8 from 'node:v8';
-import { hasDefaultsOf } from '../world-defaults.js';
 import { type NodeProcess, pidOf } from './node-process.js';
 import type { Patches } from './patches.js';
 
@@ -73,7 +72,7 @@ const OF_V8: Readings = {
 export function patchMachineLoad(patches: Patches): void {
   const patch = (owner: object, readings: Readings): void => {
     for (const [name, read] of Object.entries(readings)) {
-      patches.since09(owner, name, ({ node, real }, ...values) =>
+      patches.inNodes(owner, name, ({ node, real }, ...values) =>
         read(() => real(...values) as never, node),
       );
     }
@@ -82,10 +81,8 @@ export function patchMachineLoad(patches: Patches): void {
   patch(os, OF_OS);
   patch(process, OF_PROCESS);
   patch(v8, OF_V8);
-  const { pid, ppid } = process;
-  const isSimulated = (node: NodeProcess): boolean => hasDefaultsOf('0.9', node.world);
-  patches.perNode(process, 'pid', (node) => ({ value: isSimulated(node) ? pidOf(node) : pid }));
-  patches.perNode(process, 'ppid', (node) => ({ value: isSimulated(node) ? 1 : ppid }));
+  patches.perNode(process, 'pid', (node) => ({ value: pidOf(node) }));
+  patches.perNode(process, 'ppid', () => ({ value: 1 }));
 }
 
 function zeroed(reading: object): object {

@@ -1,7 +1,6 @@
 // These functions read the real clock in native code, past `Date` and `performance.now`.
 
 import hooks, { type EventLoopUtilization, performance } from 'node:perf_hooks';
-import { hasDefaultsOf } from '../world-defaults.js';
 import { currentProcess } from './node-process.js';
 import type { Call, Patches } from './patches.js';
 import { wallMs } from './time.js';
@@ -21,9 +20,9 @@ const TIMED_ENTRIES = /^(dns|function|http2?|net)$/;
 export function patchMeasuredTime(patches: Patches): void {
   const prototype: object = Object.getPrototypeOf(performance);
   for (const owner of [prototype, hooks])
-    patches.since09(owner, 'eventLoopUtilization', utilization);
-  patches.since09(hooks, 'monitorEventLoopDelay', monitorDelay);
-  patches.since09(hooks.PerformanceObserver.prototype, 'observe', observe);
+    patches.inNodes(owner, 'eventLoopUtilization', utilization);
+  patches.inNodes(hooks, 'monitorEventLoopDelay', monitorDelay);
+  patches.inNodes(hooks.PerformanceObserver.prototype, 'observe', observe);
   patchDateFormats(patches);
   patchTemporal(patches);
 }
@@ -80,12 +79,12 @@ function observe(
 
 function patchDateFormats(patches: Patches): void {
   const { prototype } = Intl.DateTimeFormat;
-  patches.since09(prototype, 'formatToParts', ({ node, real }, date: unknown = wallMs(node)) =>
+  patches.inNodes(prototype, 'formatToParts', ({ node, real }, date: unknown = wallMs(node)) =>
     real(date),
   );
   patches.wrapGetter(prototype, 'format', (format: (date: unknown) => string) => {
     const node = currentProcess();
-    if (node === undefined || !hasDefaultsOf('0.9', node.world)) return format;
+    if (node === undefined) return format;
     return (date: unknown = wallMs(node)) => format(date);
   });
 }
@@ -98,10 +97,10 @@ function patchTemporal(patches: Patches): void {
   const instant = ({ node }: Call): Instant => Instant.fromEpochMilliseconds(wallMs(node));
   const zoned = (call: Call, zone: unknown = Now.timeZoneId()) =>
     instant(call).toZonedDateTimeISO(zone);
-  patches.since09(Now, 'instant', instant);
-  patches.since09(Now, 'zonedDateTimeISO', zoned);
+  patches.inNodes(Now, 'instant', instant);
+  patches.inNodes(Now, 'zonedDateTimeISO', zoned);
   for (const part of ['DateTime', 'Date', 'Time'])
-    patches.since09(Now, `plain${part}ISO`, (call, zone: unknown) =>
+    patches.inNodes(Now, `plain${part}ISO`, (call, zone: unknown) =>
       zoned(call, zone)[`toPlain${part}`]?.(),
     );
 }

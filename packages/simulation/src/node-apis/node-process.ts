@@ -1,6 +1,5 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import type { ResolvingHost } from '../simulated-node.js';
-import type { WorldDefaults } from '../world-defaults.js';
 import type { RealTurns } from './real-turns.js';
 import { TimerQueue } from './timer-queue.js';
 
@@ -32,7 +31,6 @@ export type UncaughtOrigin = 'uncaughtException' | 'unhandledRejection';
 
 /** The world of a process, as far as Node's own functions need it. */
 export interface ProcessWorld {
-  readonly defaults: WorldDefaults;
   readonly isClosed: boolean;
   readonly turns: RealTurns;
   /** The addresses of a name for the node `asker`; undefined for an unknown name. */

@@ -1,6 +1,5 @@
 import { channel } from 'node:diagnostics_channel';
 import type { EventEmitter } from 'node:events';
-import { hasDefaultsOf } from '../world-defaults.js';
 import { currentProcess, type NodeProcess } from './node-process.js';
 
 /** An intercepted call. */
@@ -43,17 +42,6 @@ export class Patches {
     };
     // A proxy keeps the function's own properties, which `util.promisify` reads.
     this.set(owner, name, new Proxy(original, { apply }));
-  }
-
-  /** As `inNodes`, except for the nodes of a world with the defaults of 0.8. */
-  since09<Self>(
-    owner: Self & object,
-    name: PropertyKey,
-    simulated: (call: Call<Self>, ...values: never[]) => unknown,
-  ): void {
-    this.inNodes<Self>(owner, name, (call, ...values) =>
-      hasDefaultsOf('0.9', call.node.world) ? simulated(call, ...values) : call.real(...values),
-    );
   }
 
   /** Passes each result of a getter through `change`. */

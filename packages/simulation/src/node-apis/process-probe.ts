@@ -1,13 +1,12 @@
 // Lock files ask with the signal 0 whether their holder still runs.
-import { hasDefaultsOf } from '../world-defaults.js';
 import { statusOf } from './internals.js';
 import { type NodeProcess, pidOf } from './node-process.js';
 
 const PARENT_PID = 1;
 
-/** Whether a call of `process.kill` only asks for one process, and the world answers such calls. */
-export function isProbe(node: NodeProcess, pid: unknown, signal: unknown): boolean {
-  return signal === 0 && Number(pid) > 0 && hasDefaultsOf('0.9', node.world);
+/** Whether a call of `process.kill` only asks for one process. */
+export function isProbe(pid: unknown, signal: unknown): boolean {
+  return signal === 0 && Number(pid) > 0;
 }
 
 /** The machine runs only the node's process and its parent. Throws `ESRCH` for all others. */

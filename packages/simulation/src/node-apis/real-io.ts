@@ -21,12 +21,9 @@ export function functionsOf(path: string, names: RegExp): NodeFunction[] {
   return Object.getOwnPropertyNames(owner)
     .filter((name) => name !== 'constructor' && names.test(name))
     .filter((name) => typeof Reflect.get(owner, name) === 'function')
-    .map((name) => ({ owner, name, call: `${path.replace('.prototype', '')}.${name}` }));
-}
-
-export function asynchronousFileFunctions(): NodeFunction[] {
-  return [
-    ...functionsOf('fs', /^(?!unwatch|.*Sync$)[a-z]/),
-    ...functionsOf('fs.promises', /^[a-z]/),
-  ];
+    .map((name) => ({
+      owner,
+      name,
+      call: `${path.replace(/(\.constructor)?\.prototype/, '')}.${name}`,
+    }));
 }

@@ -1,9 +1,8 @@
-import { hasOwnFiles, refuseWithoutFiles } from '../files/process-files.js';
 import { longStack } from './internals.js';
 import { currentProcess, type NodeProcess } from './node-process.js';
 import type { Patches } from './patches.js';
 import { isProbe, probeProcess } from './process-probe.js';
-import { asynchronousFileFunctions, builtin, functionsOf } from './real-io.js';
+import { builtin, functionsOf } from './real-io.js';
 
 const REFUSED: Readonly<Record<string, RegExp>> = {
   child_process: /^(exec|spawn|fork)/,
@@ -18,13 +17,8 @@ export function patchRefusals(patches: Patches): void {
   const listed = Object.entries(REFUSED).flatMap(([path, names]) => functionsOf(path, names));
   for (const { owner, name, call } of listed)
     patches.inNodes(owner, name, ({ node }) => node.refuse(call));
-  for (const { owner, name, call } of asynchronousFileFunctions()) {
-    patches.inNodes(owner, name, ({ node, real }, ...values: unknown[]) =>
-      hasOwnFiles(node) ? real(...values) : refuseWithoutFiles(node, call),
-    );
-  }
   patches.inNodes(builtin('process'), 'kill', ({ node }, pid: number, signal: unknown) =>
-    isProbe(node, pid, signal) ? probeProcess(node, pid) : node.refuse('process.kill'),
+    isProbe(pid, signal) ? probeProcess(node, pid) : node.refuse('process.kill'),
   );
   patches.inNodes(Atomics, 'waitAsync', ({ node }) => node.refuse('Atomics.waitAsync'));
   const threads = builtin('worker_threads');

@@ -1,5 +1,4 @@
 import { type AsyncHook, createHook } from 'node:async_hooks';
-import { hasOwnFiles } from '../files/process-files.js';
 import { adoptHttp2Session } from './http2-session.js';
 import { adoptMessagePort } from './message-ports.js';
 import { currentProcess, type NodeProcess } from './node-process.js';
@@ -19,14 +18,9 @@ const ADOPTED: Readonly<Record<string, (node: NodeProcess, resource: never) => v
     refuseResource(node, 'randomBytes', () => 'ondone' in job),
 };
 
-const REFUSED = /^(FSREQ.*|FSEVENTWRAP|STATWATCHER|GET.*REQWRAP|QUERYWRAP|WORKER)$/;
+/** A node's file requests end in the patched binding, so a native handle or promise belongs to a real file. */
+const REFUSED = /^(FSREQPROMISE|DIRHANDLE|FSEVENTWRAP|STATWATCHER|GET.*REQWRAP|QUERYWRAP|WORKER)$/;
 const CRYPTO_JOB = /^(?!HTTP).*REQUEST$/;
-
-/** With files of its own, a node's requests end in the patched binding, and a native handle is a real file. */
-function isRefused(node: NodeProcess, type: string): boolean {
-  if (!hasOwnFiles(node)) return REFUSED.test(type);
-  return type !== 'FSREQCALLBACK' && (REFUSED.test(type) || type === 'DIRHANDLE');
-}
 
 /**
  * Sees everything asynchronous that a node starts, by whichever function, and moves it to the world or fails the run.
@@ -39,9 +33,9 @@ export function watchResources(): AsyncHook {
     const adopt = ADOPTED[type];
     if (adopt !== undefined) adopt(node, resource as never);
     else if (CRYPTO_JOB.test(type)) adoptCryptoJob(node, resource);
-    else if (type === 'FILEHANDLE' && hasOwnFiles(node))
+    else if (type === 'FILEHANDLE')
       node.host.fail(new Error('respondWithFile and respondWithFD of HTTP/2 are not simulated'));
-    else if (isRefused(node, type)) refuseResource(node, type);
+    else if (REFUSED.test(type)) refuseResource(node, type);
   };
   return createHook({ init }).enable();
 }

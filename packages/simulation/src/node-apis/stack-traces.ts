@@ -1,4 +1,3 @@
-import { hasDefaultsOf } from '../world-defaults.js';
 import { realGlobal } from './internals.js';
 import { outsideNodes, perProcess } from './node-process.js';
 import type { Patches } from './patches.js';
@@ -29,17 +28,7 @@ export function patchStackTraces(patches: Patches): void {
     const frames = lines.splice(lines.length - sites.length);
     return [...lines, ...frames.map((frame) => frame.replace(PLACE, placeInSource))].join('\n');
   });
-  const shared = {
-    get value(): unknown {
-      return outsideNodes(() => Error.prepareStackTrace);
-    },
-    set value(value: unknown) {
-      outsideNodes(() => Reflect.set(Error, 'prepareStackTrace', value));
-    },
-  };
-  const cellOf = perProcess(({ world }) =>
-    hasDefaultsOf('0.9', world) ? { value: shared.value } : shared,
-  );
+  const cellOf = perProcess(() => ({ value: outsideNodes(() => Error.prepareStackTrace) }));
   patches.perNode(Error, 'prepareStackTrace', cellOf);
 }
 

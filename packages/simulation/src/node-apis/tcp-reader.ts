@@ -2,7 +2,6 @@ import process from 'node:process';
 import { randomRatio } from '@konsul/runtime/core';
 import { type Rng, randomBelow } from '@konsul/runtime/internal';
 import { writesOf } from '../stream-sender.js';
-import { hasDefaultsOf } from '../world-defaults.js';
 import { emitReadError, type NativeStream } from './native-stream.js';
 import type { NodeProcess } from './node-process.js';
 
@@ -25,14 +24,13 @@ export class TcpReader {
   #isReading = false;
   #isBusy = false;
   #hasEnded = false;
-  #variesReads: boolean;
+  #variesReads = true;
   /** The number of segments that have arrived since the last read. */
   #newSegmentCount = 0;
 
   constructor(node: NodeProcess, native: NativeStream) {
     this.#node = node;
     this.#native = native;
-    this.#variesReads = hasDefaultsOf('0.9', node.world);
     this.#readInContext = node.bind(() => this.#read());
     const useUserBuffer = Reflect.get(native, 'useUserBuffer') as (buffer: Uint8Array) => void;
     // The option `onread` can stop the reading after each buffer.

@@ -1,6 +1,5 @@
 import net, { isIPv6, type Server, type Socket } from 'node:net';
 import tls, { type TLSSocket } from 'node:tls';
-import { hasOwnFiles, refuseWithoutFiles } from '../files/process-files.js';
 import { fromIp } from './addresses.js';
 import { watchHttpServer } from './http-server.js';
 import { nativePrototype, ownerOf, setOwner, symbolOf } from './internals.js';
@@ -80,13 +79,7 @@ function createHandle(node: NodeProcess, socket: Socket, connectValues: unknown[
   // `net.connect` passes its arguments already parsed.
   const [target] = Array.isArray(connectValues[0]) ? connectValues[0] : normalize(connectValues);
   if (!target.path) return attach(new TcpHandle(node), socket);
-  requireUnixSockets(node, 'net.connect to a Unix socket');
   return attach(new UnixHandle(node), socket);
-}
-
-/** A Unix socket needs a file on the node's own disk. */
-function requireUnixSockets(node: NodeProcess, call: string): void {
-  if (!hasOwnFiles(node)) refuseWithoutFiles(node, call);
 }
 
 function replaceReal(node: NodeProcess, socket: Socket, handle: Handle): object {
@@ -102,7 +95,6 @@ function wrapInTls(
   ...rest: unknown[]
 ): unknown {
   const { pipe } = Object(Reflect.get(self, '_tlsOptions'));
-  if (pipe) requireUnixSockets(node, 'tls.connect to a Unix socket');
   if (wrapped) checkUse(node, wrapped);
   else given?.close();
   const below = wrapped && given ? given : attach(new (pipe ? UnixHandle : TcpHandle)(node), self);
@@ -115,8 +107,6 @@ function wrapInTls(
 
 function listen({ node, self: server, real }: Call<Server>, ...values: ListenArguments): unknown {
   const [ip, port, addressType, backlog, fd, flags = 0] = values;
-  if (addressType === -1)
-    requireUnixSockets(node, 'server.listen on a Unix socket or a descriptor');
   if (typeof fd === 'number') node.refuse('server.listen on a descriptor');
   // Without a host, Node listens on IPv6 only if the machine has it.
   const host = ip || (isIPv6(node.host.address) ? '::' : '0.0.0.0');

@@ -16,19 +16,19 @@ const timelineOf = perProcess((): { entries: PerformanceEntry[] } => ({ entries:
 
 export function patchTimeline(patches: Patches): void {
   const prototype: object = Object.getPrototypeOf(performance);
-  patches.since09(prototype, 'mark', mark);
-  patches.since09(prototype, 'measure', measure);
+  patches.inNodes(prototype, 'mark', mark);
+  patches.inNodes(prototype, 'measure', measure);
   for (const [type, method] of Object.entries(CLEARED_BY)) {
-    patches.since09(prototype, method, ({ node }, name?: string) => {
+    patches.inNodes(prototype, method, ({ node }, name?: string) => {
       const timeline = timelineOf(node);
       timeline.entries = timeline.entries.filter((entry) => !matches(entry, name, type));
     });
   }
-  patches.since09(prototype, 'getEntries', (call) => list(call, []));
-  patches.since09(prototype, 'getEntriesByType', (call, ...values: string[]) =>
+  patches.inNodes(prototype, 'getEntries', (call) => list(call, []));
+  patches.inNodes(prototype, 'getEntriesByType', (call, ...values: string[]) =>
     list(call, values, undefined, values[0]),
   );
-  patches.since09(prototype, 'getEntriesByName', (call, ...values: string[]) =>
+  patches.inNodes(prototype, 'getEntriesByName', (call, ...values: string[]) =>
     list(call, values, values[0], values[1]),
   );
 }

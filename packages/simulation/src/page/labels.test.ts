@@ -34,7 +34,7 @@ const result = (id: number): Label => ({ text: 'result', call: { id, step: 'answ
 /** Two nodes with one connection. A message takes 10 ms. */
 async function connected(options: Partial<WorldOptions> = {}) {
   const link = { latency: { type: 'fixed', ms: 10 } } as const;
-  const world = new World({ seed: 1, defaults: '0.10', link, ...options });
+  const world = new World({ seed: 1, link, ...options });
   onTestFinished(() => world.close());
   const streams = {} as Record<'a' | 'b', ByteStream>;
   const clocks = {} as { a: Clock };
@@ -167,11 +167,10 @@ test('closing one world leaves the names of another', async () => {
 });
 
 test.each([
-  ['0.10', 'call', false],
-  ['0.10', 'message', true],
-  ['0.9', 'call', true],
-] as const)('with %s and an earlier %s, a split read is listed: %s', async (defaults, type, is) => {
-  const { world, send } = await connected({ defaults });
+  ['call', false],
+  ['message', true],
+] as const)('with an earlier %s, a split read is listed: %s', async (type, is) => {
+  const { world, send } = await connected();
   world.note('b', 'reads 1 of 9 B, and the rest later');
   send('a', type === 'call' ? request('put', 1) : { text: 'update' });
   for (let count = 0; count < 40; count += 1) send('a', { text: 'update' });
@@ -193,15 +192,6 @@ test('heartbeats push no call off the page or out of the last events', async () 
   }
   expect(text().match(/receives update/g)).toHaveLength(50);
   expect(html()).toMatch(/The first \d+ lines of the trace were dropped\. Heartbeats before/);
-});
-
-test("with defaults: '0.9', only the page has the names", async () => {
-  const { world, clocks, send, text } = await connected({ defaults: '0.9' });
-  send('a', request('put', 1));
-  send('a', BEAT);
-  labelEvent(clocks.a, { text: 'put has timed out' });
-  expect(lastEventsText(world.trace)).toBe(['last events:', ...world.trace.lines()].join('\n'));
-  expect(text()).toContain('call put #1');
 });
 
 test.each([

@@ -107,7 +107,7 @@ describe('the data of a page', () => {
   });
 
   test('tells an exit with 0 from a fault, and shows a power failure after it', async () => {
-    const world = new World({ seed: 1, defaults: '0.9', interceptsNodeApis: true });
+    const world = new World({ seed: 1, interceptsNodeApis: true });
     const file = join(folder, 'exit.cjs');
     writeFileSync(file, 'process.exitCode = Number(process.argv[2]);');
     for (const code of ['0', '1']) world.addProgram(`exits-${code}`, file, { args: [code] });
@@ -141,25 +141,23 @@ describe('the data of a page', () => {
     expect(timelineOf(world.trace).messages.length).toBeLessThan(1100);
   });
 
-  test.each([
-    ['0.8', []],
-    ['0.9', ['file sync /a', 'file sync /', 'file failed sync /a EIO']],
-  ] as const)(
-    'with the defaults of %s has these syncs of node.disk: %j',
-    async (defaults, syncs) => {
-      const world = new World({ seed: 1, defaults });
-      world.addNode('a', async ({ disk }) => {
-        const file = await disk.open('/a', { create: true });
-        await file.sync();
-        await disk.syncDirectory('/');
-        world.disk('a').inject({ operation: 'sync', code: 'EIO' });
-        await file.sync().catch(() => undefined);
-      });
-      await world.settle();
-      const files = pageOf(world).data.rows.filter(([, , kind]) => kind === 'file');
-      expect(files.map(([, , , , html]) => html)).toEqual(syncs);
-    },
-  );
+  test('has the syncs of node.disk', async () => {
+    const world = new World({ seed: 1 });
+    world.addNode('a', async ({ disk }) => {
+      const file = await disk.open('/a', { create: true });
+      await file.sync();
+      await disk.syncDirectory('/');
+      world.disk('a').inject({ operation: 'sync', code: 'EIO' });
+      await file.sync().catch(() => undefined);
+    });
+    await world.settle();
+    const files = pageOf(world).data.rows.filter(([, , kind]) => kind === 'file');
+    expect(files.map(([, , , , html]) => html)).toEqual([
+      'file sync /a',
+      'file sync /',
+      'file failed sync /a EIO',
+    ]);
+  });
 
   test('names a crash before the slow links that have begun after it', async () => {
     const world = await pingingWorld(`at 1ms for 1s crash b power

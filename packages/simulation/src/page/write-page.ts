@@ -8,6 +8,7 @@ import { messageOf } from '../explain/extend-error.js';
 import { planText } from '../explain/plan-text.js';
 import { printableLines } from '../explain/printable.js';
 import { type History, timelineOf } from '../explain/timeline.js';
+import { unguarded } from '../node-apis/real-io-guard.js';
 import { escapeText } from '../report/svg.js';
 import { refuseOption, requireOption } from '../simulation-error.js';
 import type { World } from '../world.js';
@@ -62,8 +63,10 @@ export function writePage(world: World, file: string | URL, options: PageOptions
   requireOption('a path or a file: URL', ['file', file], isUrl || (file === name && name !== ''));
   checkOptions(options, RULES, refuseOption);
   const path = isUrl ? fileURLToPath(name) : resolve(name);
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, pageHtml(world, options));
+  unguarded(() => {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, pageHtml(world, options));
+  });
   return path;
 }
 

@@ -67,7 +67,7 @@ export class CommonJsLoader {
       },
       functions: {
         createRequire: (from: string | URL) => this.#createRequire(from),
-        syncBuiltinESMExports: () => void (host.hasExactModules && esModules.syncBuiltinExports()),
+        syncBuiltinESMExports: () => esModules.syncBuiltinExports(),
       },
     });
   }
@@ -78,33 +78,32 @@ export class CommonJsLoader {
 
   /** Loads a file for an ES module. As in Node, only the import of code passes `Module._load`. */
   import(path: string): unknown {
-    if (!this.#host.hasExactModules || path.endsWith('.json')) return this.#loadFile(path, null);
+    if (path.endsWith('.json')) return this.#loadFile(path, null);
     return this.Module._load(path, undefined, false);
   }
 
   #load(specifier: string, parent: Parent, isMain = false): unknown {
     const { Module } = this;
-    const { hasExactModules } = this.#host;
     if (isBuiltin(specifier) && specifier.startsWith('node:')) return this.#host.builtin(specifier);
     const key = `${parent?.path}\0${specifier}`;
     const known = this.#filenames.get(key);
     if (known !== undefined && Module._cache[known]) return this.#loadFile(known, parent);
     const filename = Module._resolveFilename(specifier, parent, isMain);
-    if (isBuiltin(filename) && !(hasExactModules && Module._cache[filename]))
+    if (isBuiltin(filename) && !Module._cache[filename])
       return this.#host.builtin(filename.replace(/^(node:)?/, 'node:'));
-    if (hasExactModules && parent?.path !== undefined) this.#filenames.set(key, filename);
+    if (parent?.path !== undefined) this.#filenames.set(key, filename);
     return this.#loadFile(filename, parent, isMain);
   }
 
   #loadFile(filename: string, parent: Parent, isMain = false): unknown {
     const { Module } = this;
-    const siblings = (this.#host.hasExactModules && parent?.children) || [];
+    const siblings = parent?.children ?? [];
     const known = Module._cache[filename];
     if (known !== undefined) {
       if (!siblings.includes(known)) siblings.push(known);
       return known.exports;
     }
-    const module = this.#create(filename, parent);
+    const module = new Module(filename, parent);
     if (isMain) this.main = Object.assign(module, { id: '.' });
     Module._cache[filename] = module;
     let hasFailed = true;
@@ -116,20 +115,6 @@ export class CommonJsLoader {
       if (hasFailed && siblings.includes(module)) siblings.splice(siblings.indexOf(module), 1);
     }
     return module.exports;
-  }
-
-  #create(filename: string, parent: Parent): CommonJsModule {
-    const { Module } = this;
-    const module = new Module(filename, parent);
-    if (this.#host.hasExactModules) return module;
-    // Earlier defaults give a program a plain object, whose paths it cannot change.
-    const require = (specifier: string): unknown =>
-      Object.getPrototypeOf(module).require.call(module, specifier);
-    return Object.defineProperties(module, {
-      constructor: { value: Object },
-      paths: { get: () => Module._nodeModulePaths(module.path), enumerable: true },
-      require: { value: require, writable: true, enumerable: true },
-    });
   }
 
   #createMethods(): ModuleMethods {
@@ -154,7 +139,7 @@ export class CommonJsLoader {
 
   #createExtensions(): Extensions<CommonJsModule> {
     const host = this.#host;
-    const handlers: Extensions<CommonJsModule> = Object.assign(Object.create(null), {
+    return Object.assign(Object.create(null), {
       '.js': (module: CommonJsModule, filename: string) => {
         // Only a hook needs the text; the compiled file is cached.
         if (module._compile !== this.#methods._compile)
@@ -166,12 +151,6 @@ export class CommonJsLoader {
         module.exports = JSON.parse(file?.format === 'json' ? file.source : currentText(filename));
       },
       '.node': (_: CommonJsModule, filename: string) => host.loadAddon(filename),
-    });
-    return new Proxy(handlers, {
-      defineProperty(...values) {
-        host.requireDefaults('require.extensions');
-        return Reflect.defineProperty(...values);
-      },
     });
   }
 
@@ -202,7 +181,7 @@ export class CommonJsLoader {
     realModule().createRequire(from);
     const path = String(from).startsWith('file:') ? fileURLToPath(String(from)) : String(from);
     const filename = /[\\/]$/.test(path) ? `${path}noop.js` : path;
-    const module = Object.assign(this.#create(filename, null), { filename });
+    const module = Object.assign(new this.Module(filename, null), { filename });
     Reflect.set(module, 'paths', this.Module._nodeModulePaths(module.path));
     return this.#requireOf(module);
   }

@@ -47,11 +47,7 @@ export interface ModuleClass extends LoaderHooks {
 }
 
 export interface ModuleClassHost {
-  /** Whether the world has the defaults of 0.10, under which modules follow Node in further details. */
-  readonly hasExactModules: boolean;
   refuse(call: string): never;
-  /** Refuses a call unless the world has the defaults of 0.9. */
-  requireDefaults(call: string): void;
 }
 
 export interface ModuleParts {
@@ -83,7 +79,6 @@ export function createModuleClass(host: ModuleClassHost, parts: ModuleParts): Mo
     const name = String(key);
     if (INTERNAL.test(name) && name in real && !(name in parts.hooks))
       host.refuse(`replacing Module.${name}`);
-    host.requireDefaults(`Module.${name}`);
     return true;
   };
   const guarded = new Proxy(Module, {
@@ -100,11 +95,10 @@ export function createModuleClass(host: ModuleClassHost, parts: ModuleParts): Mo
 /** A compiled `import * as` reads every member, so only their use fails the run. */
 function refusals(host: ModuleClassHost): object {
   const real = realModule();
-  const calls = [...REFUSED_CALLS, ...(host.hasExactModules ? SHARED_CALLS : [])];
+  const calls = [...REFUSED_CALLS, ...SHARED_CALLS];
   const members: Record<string, unknown> = {};
   for (const name of calls.filter((call) => call in real))
     members[name] = () => host.refuse(`Module.${name}`);
-  if (!host.hasExactModules) return members;
   const unchangeable = (name: string, value: object): object =>
     new Proxy(value, { defineProperty: () => host.refuse(`changing Module.${name}`) });
   return Object.assign(members, {

@@ -2,7 +2,7 @@
 // loaders serve all nodes, so they hold only real files, and these functions are asked first.
 import { dirname, join, resolve } from 'node:path';
 import { pathOf, type RegularFile } from '../files/entries.js';
-import { filesOf, hasOwnFiles } from '../files/process-files.js';
+import { filesOf } from '../files/process-files.js';
 import { currentProcess } from '../node-apis/node-process.js';
 import { attempt } from './node-error.js';
 import { foldersFrom, isFile } from './package-files.js';
@@ -42,8 +42,7 @@ export function findOwnRequired(specifier: string, parent: string): string | und
 
 /** Whether the running node has removed a real file. */
 export function isRemoved(path: string): boolean {
-  const node = currentProcess();
-  return node !== undefined && hasOwnFiles(node) && nodeFile(path) === undefined;
+  return currentProcess() !== undefined && nodeFile(path) === undefined;
 }
 
 /** Takes a specifier that the real files do not resolve, and refuses it if Node would find a package of the node. */
@@ -66,7 +65,7 @@ export function refuseOwn(subject: string): never {
 
 function nodeFile(path: string): NodeFile | undefined {
   const node = currentProcess();
-  if (node === undefined || !hasOwnFiles(node)) return undefined;
+  if (node === undefined) return undefined;
   const found = attempt(() => filesOf(node).find(path));
   return found?.entry.type === 'file' ? { path: pathOf(found), entry: found.entry } : undefined;
 }

@@ -5,7 +5,6 @@ import realProcess from 'node:process';
 import { Readable } from 'node:stream';
 import util from 'node:util';
 import { realTimers } from '@konsul/runtime/internal';
-import { hasOwnFiles, refuseWithoutFiles } from '../files/process-files.js';
 import { realGlobal } from '../node-apis/internals.js';
 import { type NodeProcess, pidOf } from '../node-apis/node-process.js';
 import { isProbe, probeProcess } from '../node-apis/process-probe.js';
@@ -55,8 +54,6 @@ export class ProgramProcess {
     Reflect.apply(EventEmitter, process, []);
     for (const name of names.filter((key) => REFUSED.test(key)))
       replace(process, { [name]: () => node.refuse(`process.${name}`) });
-    if (!hasOwnFiles(node))
-      replace(process, { chdir: () => refuseWithoutFiles(node, 'process.chdir') });
     this.process = replace(process as NodeJS.Process, {
       argv: [realProcess.execPath, path, ...args],
       execArgv: [],
@@ -134,8 +131,6 @@ export class ProgramProcess {
 
   /** As in Node, a variable that is set keeps its value. */
   #loadEnvFile(file?: fs.PathLike): void {
-    const { node } = this.#options;
-    if (!hasOwnFiles(node)) refuseWithoutFiles(node, 'process.loadEnvFile');
     const variables = util.parseEnv(fs.readFileSync(file ?? '.env', 'utf8'));
     for (const [name, value] of Object.entries(variables)) this.process.env[name] ??= value;
   }
@@ -151,7 +146,7 @@ export class ProgramProcess {
 
   #kill(pid: number, signal: string | number = 'SIGTERM'): true {
     const { node } = this.#options;
-    if (isProbe(node, pid, signal)) return probeProcess(node, pid);
+    if (isProbe(pid, signal)) return probeProcess(node, pid);
     if (pid !== this.process.pid) node.refuse('process.kill of another process');
     if (signal === 0) return true;
     const [name] = Object.entries(constants.signals).find((pair) => pair.includes(signal)) ?? [];

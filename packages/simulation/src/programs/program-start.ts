@@ -3,7 +3,6 @@ import { homedir } from 'node:os';
 import { warnOnce } from '@konsul/runtime/internal';
 import { tieToNode } from '../files/program-files.js';
 import { type NodeProcess, outsideNodes } from '../node-apis/node-process.js';
-import { hasDefaultsOf } from '../world-defaults.js';
 import { createBroadcastChannel } from './broadcast-channel.js';
 import type { ModuleHost } from './commonjs-loader.js';
 import type { CompiledFile } from './compile.js';
@@ -36,7 +35,6 @@ const UNSETTLED_AWAIT_CODE = 13;
 export class ProgramStart implements ModuleHost {
   readonly global: object;
   readonly process: ProgramProcess;
-  readonly hasExactModules: boolean;
   readonly #options: ProgramProcessOptions;
   readonly #node: NodeProcess;
   readonly #loader: ModuleLoader;
@@ -47,7 +45,6 @@ export class ProgramStart implements ModuleHost {
   constructor(options: ProgramProcessOptions, standardGlobals: object) {
     this.#options = options;
     this.#node = options.node;
-    this.hasExactModules = hasDefaultsOf('0.10', options.node.world);
     this.#loader = new ModuleLoader(this, options.node.isAlive);
     this.#broadcastChannel = createBroadcastChannel(options.node);
     this.process = new ProgramProcess(options);
@@ -95,14 +92,8 @@ export class ProgramStart implements ModuleHost {
     throw error;
   }
 
-  requireDefaults(call: string): void {
-    if (!hasDefaultsOf('0.9', this.#node.world))
-      this.refuse(call, "; with defaults: '0.9', a program that does not need it can go on");
-  }
-
   /** Fails as under `node --no-addons`, so that a library can fall back on JavaScript. */
   loadAddon(path: string): never {
-    this.requireDefaults(`the native addon ${path}`);
     const problem = `Cannot load native addon ${path} because loading addons is disabled`;
     outsideNodes(() => warnOnce(`${problem} in a simulated program, as with node --no-addons.`));
     throw nodeError('ERR_DLOPEN_DISABLED', `${problem}.`);
@@ -113,9 +104,7 @@ export class ProgramStart implements ModuleHost {
     if (file.format === 'json' || !file.typeScript?.lacksMetadata) return file;
     const call = `emitDecoratorMetadata for ${path}`;
     const advice = ' without a compiler API; install typescript 5 or 6, or run the compiled files';
-    if (hasDefaultsOf('0.9', this.#node.world)) this.refuse(call, advice);
-    outsideNodes(() => warnOnce(`${call} has no effect${advice}.`));
-    return file;
+    return this.refuse(call, advice);
   }
 
   #copyBuiltin(name: string): object {
@@ -142,7 +131,6 @@ export class ProgramStart implements ModuleHost {
       case 'node:fs':
         return outputFileFunctions(real, node, output);
       case 'node:os':
-        if (!hasDefaultsOf('0.9', node.world)) return {};
         return { homedir: () => this.process.process.env['HOME'] ?? homedir() };
       case 'node:tty':
         return { isatty: () => false };

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { fileURLToPath } from 'node:url';
 import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
-import { filesOf, hasOwnFiles } from '../files/process-files.js';
+import { filesOf } from '../files/process-files.js';
 import { currentProcess } from '../node-apis/node-process.js';
 import type { NodeOptions } from '../simulated-node.js';
 import { refuseOption, requireOption } from '../simulation-error.js';
@@ -104,11 +104,9 @@ export class Program implements SimulatedProgram {
       this.exitCode = exitCode;
       this.#place.node().exit(exitCode);
     };
-    if (hasOwnFiles(node)) {
-      const files = filesOf(node);
-      files.output = output;
-      files.temporaryFolder = env['TMPDIR']?.replace(/(?<=.)\/$/, '') || files.temporaryFolder;
-    }
+    const files = filesOf(node);
+    files.output = output;
+    files.temporaryFolder = env['TMPDIR']?.replace(/(?<=.)\/$/, '') || files.temporaryFolder;
     this.exitCode = undefined;
     const options = { node, path: this.#path, args, env, output, end };
     this.#start = new ProgramStart(options, this.#place.globals);

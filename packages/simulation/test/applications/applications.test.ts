@@ -67,7 +67,7 @@ async function lostItems(world: World, name: Server, crash: CrashType): Promise<
 }
 
 function run(name: Server, crash: CrashType, seed: number, checksRepeat = true) {
-  return runWorld({ seed, defaults: '0.9', interceptsNodeApis: true, checksRepeat }, (world) =>
+  return runWorld({ seed, interceptsNodeApis: true, checksRepeat }, (world) =>
     lostItems(world, name, crash),
   );
 }

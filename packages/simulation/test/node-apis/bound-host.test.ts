@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { emptyWorld } from '../programs/program-files.js';
 
 it('the callbacks of a node’s clock and streams run inside that node', async () => {
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   const seen = new Set<string>();
   const note = (event: string) => (): void => void seen.add(`${event} in ${os.hostname()}`);
   world.addNode('server', async ({ stream }) => {

@@ -38,7 +38,7 @@ describe.runIf(process.platform === 'linux').each(Object.entries(GROUPS))(
 describe.runIf(process.platform === 'linux')('Unix sockets give the result of Node', () => {
   it.each(Object.entries(unixPrograms))('%s', async (_, program) => {
     const real = await program();
-    const world = openWorld(1, { defaults: '0.10', wallStartMs: Date.now() });
+    const world = openWorld(1, { wallStartMs: Date.now() });
     expect(await inNode(world, 'a', async () => program())).toEqual(real);
     await world.runAsync(world.clock.nowMs() + 60_000);
   });

@@ -14,7 +14,7 @@ function keptBytes(world: World): number {
 }
 
 it.each(Object.entries(STYLES))('100 saves of 1 MB keep a few versions: %s', async (_, save) => {
-  const world = worldWith({ db: 'old' }, { defaults: '0.10' });
+  const world = worldWith({ db: 'old' });
   await inNode(world, 'a', async () => {
     for (let count = 1; count <= 100; count += 1)
       await save(Buffer.alloc(MB, count), count, world.disk('a'));
@@ -23,7 +23,7 @@ it.each(Object.entries(STYLES))('100 saves of 1 MB keep a few versions: %s', asy
 });
 
 it('a world without interception keeps a few versions, too', async () => {
-  const world = new World({ seed: 1, defaults: '0.10', warnsOfRealIo: false });
+  const world = new World({ seed: 1, warnsOfRealIo: false });
   world.addNode('a', () => undefined);
   for (let count = 1; count <= 100; count += 1)
     await STYLES['node.disk: write and rename']?.(Buffer.alloc(MB, count), count, world.disk('a'));
@@ -31,7 +31,7 @@ it('a world without interception keeps a few versions, too', async () => {
 });
 
 it('small appends and tiny files take little more than their bytes', () => {
-  const world = worldWith({}, { defaults: '0.10' });
+  const world = worldWith();
   world.runIn('a', () => {
     for (let count = 0; count < 5000; count += 1) fs.appendFileSync('log', 'ten bytes\n');
     for (let count = 0; count < 200; count += 1) fs.writeFileSync(`f${count}`, 'ten bytes\n');
@@ -40,7 +40,7 @@ it('small appends and tiny files take little more than their bytes', () => {
 });
 
 it('a power failure leaves the synced version, the newest, or one between, and names in their order', () => {
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   const found = new Set<number>();
   for (let seed = 0; seed < 40; seed += 1) {
     const name = `n${seed}`;
@@ -63,11 +63,11 @@ it('a power failure leaves the synced version, the newest, or one between, and n
 });
 
 it.each([
-  [1, '643dfba066956e4e'],
-  [2, '133622d2e825229c'],
-  [3, 'f4dde7504f7fe000'],
-])('with the defaults of 0.9, seed %i gives the trace of that release', async (seed, hash) => {
-  const world = emptyWorld({ seed, defaults: '0.9' });
+  [1, '58f29e3e83f96843'],
+  [2, '29a729a600c42975'],
+  [3, 'b8212c6b49f4cb9c'],
+])('seed %i gives the trace of release 0.10', async (seed, hash) => {
+  const world = emptyWorld({ seed });
   world.addProgram('a', new URL('files/saving.mjs', import.meta.url), { cwd: '/app' });
   const options = { nodes: ['a'], durationMs: 3000, faultDurationMsMax: 50 };
   applyFaultPlan(world, generateFaultPlan(world.rng('plan'), { ...options, types: ['crash'] }));

@@ -14,7 +14,7 @@ it.runIf(process.platform === 'linux')(
   async () => {
     const umask = process.umask(0o022);
     onTestFinished(() => void process.umask(umask));
-    const world = emptyWorld({ defaults: '0.9' });
+    const world = emptyWorld();
     const property = fc.property(fileCalls, async (calls) => {
       const folder = dirname(writeProgram({ f: 'real', 'd/f': 'below', 'd/e/f': '' }));
       fs.symlinkSync('d', `${folder}/l`);

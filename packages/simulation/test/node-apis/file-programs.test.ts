@@ -119,7 +119,7 @@ describe.runIf(process.platform === 'linux')('a node gives the result of a real 
     const folder = dirname(writeProgram({ f: 'real', 'd/f': 'below', 'd/e/f': '' }));
     const run = async () => [await program(folder), contentOf(folder)];
     const before = contentOf(folder);
-    const simulated = await inNode(openWorld(1, { defaults: '0.9' }), 'a', run);
+    const simulated = await inNode(openWorld(), 'a', run);
     expect(contentOf(folder)).toEqual(before);
     expect(simulated).toEqual(await run());
   });

@@ -31,7 +31,7 @@ const CALLS: [string, () => void, string][] = [
 it.each(CALLS)('%s changes the times that Linux changes', (_, call, expected) => {
   const cwd = dirname(writeProgram({ f: 'f', g: 'g', 'd/f': 'f' }));
   fs.mkdirSync(`${cwd}/e`);
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   world.addNode('a', () => undefined, { cwd });
   const changed = world.runIn('a', () => {
     const files = PATHS.map((path) => ({

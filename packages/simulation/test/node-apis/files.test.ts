@@ -29,7 +29,7 @@ it('a program reads real files, and writes only to its own disk, in every style'
     'old.txt': '',
   });
   const cwd = dirname(main);
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   const program = world.addProgram('a', main, { cwd, files: { 'given.txt': '+' } });
   world.addNode('b', () => undefined, { cwd });
   await world.runAsync(1000);
@@ -54,7 +54,7 @@ it('a program reads real files, and writes only to its own disk, in every style'
 });
 
 it('node.disk, node:fs and the test see the same files, also while the node is down', async () => {
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   let seen = '';
   const boot = async ({ disk }: SimulatedNode) => {
     fs.writeFileSync('shared', fs.readFileSync('in/given'));
@@ -84,7 +84,7 @@ it('each start of a program begins in its cwd, and chdir stays inside it', async
       fs.writeFileSync('/dev/stdout', [first, path.resolve('x'), fs.readdirSync(os.tmpdir()).length, ''].join(' '));
       fs.mkdtempSync(os.tmpdir() + '/x');`,
   });
-  const [world, before] = [emptyWorld({ defaults: '0.9' }), process.cwd()];
+  const [world, before] = [emptyWorld(), process.cwd()];
   const program = world.addProgram('a', main, { cwd: '/app' });
   await world.runAsync(10);
   world.restart('a');
@@ -95,7 +95,7 @@ describe('a power failure', () => {
   /** Replaces `db`, and returns each content that a power failure can leave, with the lines about the loss. */
   async function outcomes(syncs: { file?: boolean; directory?: boolean }) {
     const found = new Map<string, string[]>();
-    const world = emptyWorld({ defaults: '0.9' });
+    const world = emptyWorld();
     for (const seed of SEEDS) {
       const name = `n${seed}`;
       world.addNode(name, () => undefined, { cwd: '/app', files: { db: 'old' } });
@@ -186,7 +186,7 @@ describe('a power failure', () => {
       ['missing', 'new'],
     ],
   ])('after %s', (_, boot, path, contents) => {
-    const world = emptyWorld({ defaults: '0.9' });
+    const world = emptyWorld();
     const found = SEEDS.map((seed) => {
       const name = `n${seed}`;
       world.addNode(name, () => void boot(), { cwd: '/app', files: { db: 'older' } });
@@ -214,7 +214,7 @@ describe('a power failure', () => {
 
   it('keeps the real content of a file that the node has appended to', () => {
     const path = writeProgram({ real: 'real' });
-    const world = emptyWorld({ defaults: '0.9' });
+    const world = emptyWorld();
     const found = SEEDS.map((seed) => {
       world.addNode(`n${seed}`, () => fs.appendFileSync(path, '!'));
       world.crash(`n${seed}`);
@@ -235,7 +235,7 @@ describe('a power failure', () => {
 
   it('moves a directory as a whole or not at all, and can bring a removed real file back', async () => {
     const cwd = dirname(writeProgram({ real: '', 'from/f': 'text' }));
-    const world = emptyWorld({ defaults: '0.9' });
+    const world = emptyWorld();
     const listings = SEEDS.map((seed) => {
       const name = `n${seed}`;
       const boot = (): void => {
@@ -273,7 +273,7 @@ it('a kill keeps all writes, a saved disk keeps its links, and a lost disk keeps
   world.runIn('a', () => fs.appendFileSync('one', '!'));
   expect(world.disk('a').readFile('three', 'utf8')).toBe('unsynced!');
   expect(() => plainWorld().addNode('b', () => undefined, { diskImage: image })).toThrow(
-    "defaults: '0.9'",
+    'interceptsNodeApis',
   );
 });
 
@@ -284,7 +284,7 @@ it('a plain world prepares files, too, and its disk images fit a world with file
   const world = worldWith();
   world.restoreDisk('a', plain.disk('a').save());
   expect(world.disk('a').readFile('/app/data/db', 'utf8')).toBe('x');
-  expect(() => plain.addNode('b', () => undefined, { cwd: '/' })).toThrow("defaults: '0.9'");
+  expect(() => plain.addNode('b', () => undefined, { cwd: '/' })).toThrow('interceptsNodeApis');
   expect(() => plain.disk('a').writeFile('data', 'x')).toThrow('data is a directory');
 });
 
@@ -342,7 +342,7 @@ it('a file in the place of a directory is refused by name', () => {
 });
 
 it('node.disk renames and removes the files that node:fs sees', async () => {
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   const files = { 'data/new': 'text', 'data/old': '' };
   let disk!: SimulatedNode['disk'];
   world.addNode(
@@ -360,7 +360,7 @@ it('node.disk renames and removes the files that node:fs sees', async () => {
 });
 
 it('node.disk neither renames into a missing directory nor syncs one', async () => {
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   let disk!: SimulatedNode['disk'];
   world.addNode(
     'a',

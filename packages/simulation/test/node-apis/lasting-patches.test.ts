@@ -14,8 +14,6 @@ it('the guards of the real disk last as long as a node’s callback can run, and
   buildSync({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
   const values = ['--expose-gc', '--no-warnings', `--localstorage-file=${path}.db`, outfile, path];
   expect(JSON.parse(execFileSync(process.execPath, values, { encoding: 'utf8' }))).toEqual({
-    storageOf08: 'no error',
-    isRestoredBy08: true,
     storage: 'localStorage is not simulated',
     knownCall: 'no error',
     laterClass: expect.stringContaining('the native file function LaterJob'),

@@ -174,7 +174,7 @@ describe('HTTP', () => {
 });
 
 it('an HTTP server closes its idle connections in the order of their arrival', async () => {
-  const world = openWorld(1, { defaults: '0.10' });
+  const world = openWorld();
   const { accepted, closed } = await inNode(world, 'a', async () => {
     const ports = { accepted: [] as unknown[], closed: [] as unknown[] };
     const server = http.createServer((_, response) => response.end()).listen(80);

@@ -20,7 +20,7 @@ export function worldWith(
   files: Record<string, string> = {},
   options: Partial<WorldOptions> = {},
 ): World {
-  const world = emptyWorld({ defaults: '0.9', ...options });
+  const world = emptyWorld(options);
   world.addNode('a', () => undefined, { cwd: '/app', files });
   return world;
 }

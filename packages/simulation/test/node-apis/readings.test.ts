@@ -34,15 +34,10 @@ it('the readings of the machine repeat, and follow the clock of the node', async
   expect(years).toEqual(['2020', '2020', '2020']);
 });
 
-it('a node that is a function has them too, except with the defaults of 0.8', () => {
+it('a node that is a function has them too', () => {
   const read = () => [process.pid, os.cpus()[0]?.model, os.totalmem()];
   const real = read();
-  expect(openWorld(1, { defaults: '0.9' }).runIn('a', read)).toEqual([
-    1000,
-    'Simulated CPU',
-    2 ** 33,
-  ]);
-  expect(openWorld().runIn('a', read)).toEqual(real);
+  expect(openWorld().runIn('a', read)).toEqual([1000, 'Simulated CPU', 2 ** 33]);
   expect(read()).toEqual(real);
 });
 

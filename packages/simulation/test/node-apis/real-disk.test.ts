@@ -4,7 +4,6 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import v8 from 'node:v8';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { expectWarning } from '../../../../test/support/warnings.js';
 import type { World } from '../../src/index.js';
 import { binding } from '../../src/node-apis/internals.js';
 import { emptyWorld, writeProgram } from '../programs/program-files.js';
@@ -23,7 +22,7 @@ function guardedFolder(): string {
   return folder;
 }
 
-const withFiles = (): World => openWorld(1, { defaults: '0.9' });
+const withFiles = (): World => openWorld();
 
 async function expectRefusal(message: string | RegExp, call: () => unknown): Promise<void> {
   const world = withFiles();
@@ -113,7 +112,7 @@ it('a program’s listener writes to the node’s disk, even if the test calls i
     'main.cjs': `require('node:events').forTest = () => require('fs').writeFileSync(process.argv[2], 'own');
       setInterval(String, 1000);`,
   });
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   world.addProgram('a', main, { args: [path] });
   const events = require('node:events');
   events.forTest();
@@ -177,7 +176,7 @@ it('a program loads a real file that its node has renamed over a module', async 
     'lib.mjs': 'export default "old"',
     'new.mjs': 'export default "new"',
   });
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   const programs = [[], ['rename'], []].map((args, at) =>
     world.addProgram(`n${at}`, main, { args, cwd: dirname(main) }),
   );
@@ -239,24 +238,5 @@ describe('node:sqlite', () => {
     const row = withFiles().runIn('a', query);
     expect(row).toMatchObject({ at: '2020-01-01 00:00:00', day: '2020-01-02', s: 1_577_836_800 });
     expect(withFiles().runIn('a', query)).toEqual(row);
-  });
-});
-
-describe('without the defaults of 0.9', () => {
-  it('a write reaches the real disk, with a warning that names the option', () => {
-    expectWarning(/node b wrote to the real disk.*defaults: '0\.10'/);
-    const path = writeProgram({ real: '' });
-    const world = openWorld();
-    world.runIn('a', () => fs.readFileSync(path));
-    world.runIn('b', () => fs.writeFileSync(path, 'changed'));
-    expect(fs.readFileSync(path, 'utf8')).toBe('changed');
-  });
-
-  it('the refusals name the option', async () => {
-    const main = writeProgram({ 'main.cjs': '' });
-    const world = openWorld();
-    expect(() => world.addProgram('c', main, { files: { a: '' } })).toThrow("defaults: '0.9'");
-    void world.runIn('a', async () => fs.promises.stat(main)).catch(String);
-    await expect(world.settle()).rejects.toThrow(/fs.promises.stat .*defaults: '0\.9'/);
   });
 });

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import dgram from 'node:dgram';
 import { lookupService, Resolver } from 'node:dns';
 import { once } from 'node:events';
-import { readFileSync, stat, write } from 'node:fs';
+import { readFileSync, stat } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import http from 'node:http';
 import net, { type AddressInfo } from 'node:net';
@@ -21,7 +21,6 @@ const file = new URL('../../package.json', import.meta.url);
 /** As a library takes them when it loads. */
 const early = {
   fetch,
-  readFile,
   randomBytes,
   gzip: createGzip(),
   resolveTxt: Resolver.prototype.resolveTxt,
@@ -44,13 +43,8 @@ async function realServer(): Promise<{ port: number; seen: string[] }> {
 
 describe('with interceptsNodeApis', () => {
   it.each<Cases>([
-    ['fs.promises.readFile is not', () => readFile(file)],
-    ['fs.stat is not', () => stat(file, String)],
     ['child_process.execFileSync is not', () => execFileSync(process.execPath, ['-v'])],
     ['new Worker is not', () => new Worker('', { eval: true })],
-    ['net.connect to a Unix socket is not', () => net.connect('missing.sock')],
-    ['tls.connect to a Unix socket is not', () => tls.connect({ path: 'missing.sock' })],
-    ['on a Unix socket or a descriptor is not', () => net.createServer().listen('missing.sock')],
     ['server.listen on a handle is not', () => net.createServer().listen({ handle: {} })],
     ['socket.setBroadcast is not', () => dgram.createSocket('udp4').setBroadcast(true)],
     ['socket.bind to a descriptor is not', () => dgram.createSocket('udp4').bind({ fd: 99 })],
@@ -60,7 +54,6 @@ describe('with interceptsNodeApis', () => {
     ],
     ['Atomics.waitAsync is not', () => Reflect.apply(Atomics.waitAsync, Atomics, [])],
     ['dns.lookupService is not', () => lookupService(HOST, 80, String)],
-    ['fs.write is not', () => write(99, 'x', String)],
     ['a zlib stream older than the world is not', () => early.gzip.end('x')],
     [
       'queryTxt is not',
@@ -70,7 +63,6 @@ describe('with interceptsNodeApis', () => {
         early.resolveTxt.call(resolver, 'a.test', String);
       },
     ],
-    ['readFile .* uses the real machine', () => early.readFile(file)],
     ['randomBytes .* uses the real machine', () => early.randomBytes(1, String)],
   ])('the run fails even if the node catches the error: %s', async (message, call) => {
     const { port } = await realServer();
@@ -135,18 +127,16 @@ describe('with interceptsNodeApis', () => {
 });
 
 describe('another world', () => {
-  it.each<Cases>([
+  it.each<[string, () => unknown]>([
     ['timers/promises.setTimeout', () => sleep(1)],
     ['AbortSignal.timeout', () => AbortSignal.timeout(1)],
     ['fs.promises.readFile', () => readFile(file)],
-    ['net.Socket.connect', (port) => net.connect(port, HOST).destroy()],
   ])('warns of %s, also after an await', async (name, call) => {
-    const { port } = await realServer();
     expectWarning(`${name} used the real machine`);
     const world = new World({ seed: 1 });
     world.addNode('a', async ({ clock }) => {
       await new Promise<void>((resolve) => clock.schedule(5, resolve));
-      await call(port);
+      await call();
     });
     await world.runAsync(10);
   });

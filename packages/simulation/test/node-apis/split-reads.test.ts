@@ -1,15 +1,14 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, it } from 'vitest';
-import type { WorldDefaults } from '../../src/index.js';
 import { inNode, openWorld } from './open-world.js';
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 const BODY = Buffer.from(Array.from({ length: 20_000 }, (_, at) => at % 251));
 
 /** The sizes of the reads by which the writes of one turn arrive. */
-async function readsOf(writes: Buffer[], seed: number, defaults: WorldDefaults): Promise<number[]> {
-  const world = openWorld(seed, { defaults });
+async function readsOf(writes: Buffer[], seed: number): Promise<number[]> {
+  const world = openWorld(seed);
   const reads: Buffer[] = [];
   const server = world.runIn('a', () =>
     createServer((socket) => socket.on('data', (read: Buffer) => reads.push(read))).listen(80),
@@ -31,38 +30,31 @@ async function readsOf(writes: Buffer[], seed: number, defaults: WorldDefaults):
 it('some seeds split a write of several packets, each always in the same way', async () => {
   const counts = new Set<number>();
   for (const seed of SEEDS) {
-    const reads = await readsOf([BODY], seed, '0.9');
-    expect(await readsOf([BODY], seed, '0.9')).toEqual(reads);
+    const reads = await readsOf([BODY], seed);
+    expect(await readsOf([BODY], seed)).toEqual(reads);
     counts.add(Math.min(reads.length, 3));
   }
   expect([...counts].sort()).toEqual([1, 2, 3]);
 });
 
 it.each([
-  ['one packet', BODY.subarray(0, 1460), '0.9'],
-  ['a TLS handshake', Buffer.concat([Buffer.of(22, 3, 3), BODY]), '0.9'],
-  ['a write with the defaults of 0.8', BODY, '0.8'],
-] as const)('no seed splits %s', async (_, bytes, defaults) => {
-  for (const seed of SEEDS) expect(await readsOf([bytes], seed, defaults)).toEqual([bytes.length]);
+  ['one packet', BODY.subarray(0, 1460)],
+  ['a TLS handshake', Buffer.concat([Buffer.of(22, 3, 3), BODY])],
+] as const)('no seed splits %s', async (_, bytes) => {
+  for (const seed of SEEDS) expect(await readsOf([bytes], seed)).toEqual([bytes.length]);
 });
 
-it.each([
-  ['0.9', ['14', '4,10']],
-  ['0.8', ['14']],
-] as const)('with the defaults of %s, two short writes arrive as %j', async (defaults, wanted) => {
+it('two short writes arrive joined or apart', async () => {
   const writes = [BODY.subarray(0, 4), BODY.subarray(4, 14)];
   const found = new Set<string>();
-  for (const seed of SEEDS) found.add(String(await readsOf(writes, seed, defaults)));
-  expect([...found].sort()).toEqual(wanted);
+  for (const seed of SEEDS) found.add(String(await readsOf(writes, seed)));
+  expect([...found].sort()).toEqual(['14', '4,10']);
 });
 
-it.each([
-  ['0.9', ['a,b', 'ab']],
-  ['0.8', ['a,b']],
-] as const)('with the defaults of %s, a late reader gets %j', async (defaults, wanted) => {
+it('a late reader gets two segments joined or apart', async () => {
   const found = new Set<string>();
   for (const seed of SEEDS) {
-    const world = openWorld(seed, { defaults });
+    const world = openWorld(seed);
     const reads: string[] = [];
     world.runIn('a', () =>
       createServer({ pauseOnConnect: true }, (socket) => {
@@ -81,5 +73,5 @@ it.each([
     const isTraced = world.trace.lines().some((line) => line.endsWith('several segments at once'));
     expect(isTraced).toBe(reads.length === 1);
   }
-  expect([...found].sort()).toEqual(wanted);
+  expect([...found].sort()).toEqual(['a,b', 'ab']);
 });

@@ -167,33 +167,30 @@ describe('a certificate that has expired only on the machine’s clock', () => {
   });
 });
 
-it.each(['0.8', '0.9'] as const)(
-  'HTTP/2 has the date of its node, and repeats its trace with and without TLS, defaults %s',
-  async (defaults) => {
-    const wallStartMs = Date.now();
-    const run = async (scheme: string): Promise<string> => {
-      const world = openWorld(1, { wallStartMs, defaults });
-      world.jumpWall('b', DAY_MS);
-      world.runIn('b', () => {
-        const server =
-          scheme === 'http' ? http2.createServer() : http2.createSecureServer(identityOf(current));
-        server.on('request', (request, response) => request.pipe(response)).listen(1);
-      });
-      const dates = await inNode(world, 'a', () => {
-        const session = http2.connect(`${scheme}://b:1`, { ca: authority.pem });
-        const post = async (size: number): Promise<number> => {
-          const stream = session.request({ ':method': 'POST' }).end('x'.repeat(size));
-          const [[{ date }]] = await Promise.all([once(stream, 'response'), text(stream)]);
-          return Math.round((Date.parse(date) - wallStartMs) / DAY_MS);
-        };
-        return Promise.all([1, 100_000].map(post));
-      });
-      expect(dates).toEqual([1, 1]);
-      return world.traceHash();
-    };
-    for (const scheme of ['http', 'https']) {
-      const hashes = await Promise.all([1, 2, 3, 4].map(() => run(scheme)));
-      expect(hashes).toEqual(Array(4).fill(await run(scheme)));
-    }
-  },
-);
+it('HTTP/2 has the date of its node, and repeats its trace with and without TLS', async () => {
+  const wallStartMs = Date.now();
+  const run = async (scheme: string): Promise<string> => {
+    const world = openWorld(1, { wallStartMs });
+    world.jumpWall('b', DAY_MS);
+    world.runIn('b', () => {
+      const server =
+        scheme === 'http' ? http2.createServer() : http2.createSecureServer(identityOf(current));
+      server.on('request', (request, response) => request.pipe(response)).listen(1);
+    });
+    const dates = await inNode(world, 'a', () => {
+      const session = http2.connect(`${scheme}://b:1`, { ca: authority.pem });
+      const post = async (size: number): Promise<number> => {
+        const stream = session.request({ ':method': 'POST' }).end('x'.repeat(size));
+        const [[{ date }]] = await Promise.all([once(stream, 'response'), text(stream)]);
+        return Math.round((Date.parse(date) - wallStartMs) / DAY_MS);
+      };
+      return Promise.all([1, 100_000].map(post));
+    });
+    expect(dates).toEqual([1, 1]);
+    return world.traceHash();
+  };
+  for (const scheme of ['http', 'https']) {
+    const hashes = await Promise.all([1, 2, 3, 4].map(() => run(scheme)));
+    expect(hashes).toEqual(Array(4).fill(await run(scheme)));
+  }
+});

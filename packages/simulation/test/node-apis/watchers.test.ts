@@ -65,7 +65,7 @@ it.each([
   ["watchFile('a', () => {}).unref().ref()", false],
   ["watchFile('a', { persistent: false }, () => {})", true],
 ])('after fs.%s, a program ends: %s', async (call, ends) => {
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   const program = world.addProgram('a', writeProgram({ 'main.js': `require('fs').${call}` }));
   await world.runAsync(1000);
   expect(program.exitCode === 0).toBe(ends);

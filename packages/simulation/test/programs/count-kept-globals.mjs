@@ -5,7 +5,7 @@ import { World } from '../../src/world.ts';
 const starts = [];
 Object.assign(Math, { starts });
 for (let seed = 1; seed <= 20; seed += 1) {
-  const world = new World({ seed, interceptsNodeApis: true, defaults: '0.9' });
+  const world = new World({ seed, interceptsNodeApis: true });
   world.addProgram('a', process.argv[2]);
   await world.runAsync(25).finally(() => world.close());
 }

@@ -9,7 +9,7 @@ async function interrupt(before: string, after: string) {
     'main.js': `const fs = require('fs'), net = require('net'); ${before};
       setTimeout(() => { for (let count = 0; count < 50; count += 1) fs.mkdirSync('d' + count); ${after} }, 100);`,
   });
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   world.addProgram('a', file, { cwd: '/app', files: { db: 'old' } });
   world.disk('a').inject({ operation: 'rename', code: 'EIO', failCount: 1 });
   applyFaultPlan(world, parseFaultPlan('at 50ms for 400ms crash a process'));
@@ -36,7 +36,7 @@ it('a program that has exited neither makes nor removes the file of a socket', a
     'main.js': `const net = require('net'), server = net.createServer().listen('early');
       try { process.exit() } finally { server.close(); net.createServer().listen('late') }`,
   });
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   world.addProgram('a', file, { cwd: '/app' });
   await world.runAsync(100);
   expect(world.disk('a').readdir()).toEqual(['early']);
@@ -46,7 +46,7 @@ it('the signal 0 does not find the process of an earlier start', async () => {
   const file = writeProgram({
     'main.js': 'try { console.log(process.kill(1000, 0)) } catch ({ code }) { console.log(code) }',
   });
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   const program = world.addProgram('a', file);
   await world.runAsync(100);
   world.restart('a');
@@ -59,7 +59,7 @@ it('a real file that a program has removed and synced stays away after a power f
     'main.js': `const fs = require('fs'); fs.unlinkSync('real'); fs.fsyncSync(fs.openSync('.', 'r'))`,
     real: '',
   });
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   world.addProgram('a', file, { cwd: dirname(file) });
   await world.runAsync(100);
   world.crash('a');

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
-import { type AnyFault, applyFaultPlan, type WorldDefaults } from '../../src/index.js';
+import { type AnyFault, applyFaultPlan } from '../../src/index.js';
 import { emptyWorld, writeProgram } from './program-files.js';
 
 const CRASH: AnyFault = { type: 'crash', node: 'client', how: 'process' };
@@ -9,9 +9,9 @@ const CRASH: AnyFault = { type: 'crash', node: 'client', how: 'process' };
 async function startCount(
   fault: AnyFault,
   spans: [number, number][],
-  { code = 0, defaults = '0.9' }: { code?: number; defaults?: WorldDefaults } = {},
+  { code = 0 } = {},
 ): Promise<number> {
-  const world = emptyWorld({ defaults });
+  const world = emptyWorld();
   const source = `console.log('start'); setTimeout(() => process.exit(${code}), 100)`;
   const client = world.addProgram('client', writeProgram({ 'main.js': source }));
   world.addNode('other', () => undefined);
@@ -40,16 +40,15 @@ it('a long crash does not restart a program that has finished after a short one'
   expect(await startCount(CRASH, spans)).toBe(2);
 });
 
-it('a crash restarts a program that has failed, and any program with the defaults of 0.8', async () => {
+it('a crash restarts a program that has failed', async () => {
   expect(await startCount(CRASH, [[200, 10]], { code: 1 })).toBe(2);
-  expect(await startCount(CRASH, [[200, 10]], { defaults: '0.8' })).toBe(2);
 });
 
 it('a power failure after an exit can lose the files that the program has not synced', async () => {
   const file = writeProgram({ 'main.js': "require('fs').writeFileSync('note', 'saved')" });
   const outcomes = new Set<boolean>();
   for (let seed = 1; seed <= 20; seed += 1) {
-    const world = emptyWorld({ seed, defaults: '0.9' });
+    const world = emptyWorld({ seed });
     world.addProgram('client', file, { cwd: dirname(file), files: { note: 'old' } });
     await world.runAsync(10);
     const isSaved = (): boolean => world.disk('client').readFile('note', 'utf8') === 'saved';

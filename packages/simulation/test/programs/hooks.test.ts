@@ -10,7 +10,7 @@ const membersOfModule = () =>
 it.each(Object.entries(HOOK_CASES))(
   'belongs to one start of one node: %s',
   async (_, { files, stdout }) => {
-    const world = emptyWorld({ defaults: '0.10' });
+    const world = emptyWorld();
     // The first world of a process replaces `enableCompileCache`, and that outlasts its close.
     const before = membersOfModule();
     const file = writeProgram(files);
@@ -30,7 +30,7 @@ it('a transform does not reach a node that loads the same file without it', asyn
       console.log(require('./lib'));`,
     'lib.js': "module.exports = 'plain'",
   });
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   const programs = [['one'], [], ['two']].map((args, at) =>
     world.addProgram(`n${at}`, file, { args }),
   );
@@ -50,14 +50,6 @@ it.each([
   ["module._compile('export default 1', 'x.js')", 'module._compile of an ES module for x.js'],
 ])('%s fails the run by name', async (code, name) => {
   const main = `const Module = require('module'); try { ${code} } catch {}`;
-  const output = outputOf({ 'main.js': main }, { defaults: '0.10' });
+  const output = outputOf({ 'main.js': main });
   await expect(output).rejects.toThrow(`${name} is not simulated`);
-});
-
-it('hooks work with the defaults of 0.9, where a module keeps its earlier shape', async () => {
-  const main = `const { prototype } = require('module'), { require: unbound } = module;
-    module.paths.push('/extra');
-    prototype.require = (name) => 'hooked ' + name;
-    console.log(require('a'), unbound('b'), module.constructor === Object, module.paths.includes('/extra'));`;
-  expect(await outputOf({ 'main.js': main })).toBe('hooked a hooked b true false\n');
 });

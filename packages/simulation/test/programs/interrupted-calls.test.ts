@@ -26,8 +26,8 @@ const counter = (save: string): string =>
       setInterval(() => { count = String(Number(count) + 1); ${save}; console.log('saved', count); }, 100);`,
   });
 
-async function run(main: string, seed: number, plan: AnyFaultPlan, forMs = 460, defaults = '0.10') {
-  await using world = new World({ seed, interceptsNodeApis: true, defaults: defaults as '0.10' });
+async function run(main: string, seed: number, plan: AnyFaultPlan, forMs = 460) {
+  await using world = new World({ seed, interceptsNodeApis: true });
   const program = world.addProgram('a', main, OPTIONS);
   applyFaultPlan(world, plan);
   await world.runForAsync(forMs);
@@ -45,14 +45,11 @@ it('generated plans find that writeFileSync can leave a file empty, and shrink t
         : one,
     ),
   );
-  const holds = (defaults: string) =>
-    fc.property(
-      plans,
-      async (plan) => !(await run(main, 1, plan, 2000, defaults)).found.includes(''),
-    );
-  expect((await checkProperty(holds('0.9'), { seed: 1, numRuns: 20 })).failed).toBe(false);
-  const [plan = []] =
-    (await checkProperty(holds('0.10'), { seed: 1, numRuns: 36 })).counterexample ?? [];
+  const holds = fc.property(
+    plans,
+    async (plan) => !(await run(main, 1, plan, 2000)).found.includes(''),
+  );
+  const [plan = []] = (await checkProperty(holds, { seed: 1, numRuns: 36 })).counterexample ?? [];
   expect(plan).toHaveLength(1);
   const { lines, hash } = await run(main, 1, plan, 2000);
   const at = lines.indexOf('crash process in writeFileSync');
@@ -87,7 +84,7 @@ it('an interrupted program leaves its loops, and changes, sends and prints nothi
     setImmediate(() => console.log('later')); Promise.resolve().then(() => fs.writeFileSync('after', 'x'))`);
   let interruptedCount = 0;
   for (const seed of SEEDS) {
-    await using world = emptyWorld({ seed, defaults: '0.10' });
+    await using world = emptyWorld({ seed });
     world.addNode('b', () => undefined);
     world.addProgram('a', main, OPTIONS);
     applyFaultPlan(world, crash('process'));
@@ -118,7 +115,7 @@ it('a peer gets the bytes that a program wrote before the kill, and no later one
   );
   fs.appendFileSync(main, `const socket = net.connect(80, 'b');`);
   for (const seed of SEEDS.slice(0, 8)) {
-    await using world = emptyWorld({ seed, defaults: '0.10' });
+    await using world = emptyWorld({ seed });
     let received = '';
     const read = (socket: net.Socket) =>
       socket.on('error', () => {}).on('data', (bytes) => (received += bytes));
@@ -142,7 +139,7 @@ it('a crash without a call to wait for still happens, and the node starts at its
 it('no crash waits by hand or for a function, and none falls into a call of the test', async () => {
   const main = counter('');
   for (const seed of SEEDS.slice(0, 6)) {
-    await using world = emptyWorld({ seed, defaults: '0.10' });
+    await using world = emptyWorld({ seed });
     world.addProgram('a', main, OPTIONS);
     world.addNode('b', () => undefined);
     applyFaultPlan(world, [

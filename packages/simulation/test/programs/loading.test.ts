@@ -10,7 +10,6 @@ describe('a native addon', () => {
       const main = `try { ${call} } catch (error) { console.log(error.code) }`;
       const files = { 'main.js': main, 'fast.node': '' };
       expect(await outputOf(files)).toBe('ERR_DLOPEN_DISABLED\n');
-      await expect(outputOf(files, { defaults: '0.8' })).rejects.toThrow("defaults: '0.9'");
     },
   );
 });
@@ -25,8 +24,6 @@ describe.each(['require.extensions', "require('module')._extensions"])('a handle
 
   it('does not matter to other files', async () => {
     expect(await outputOf(load('.hbs', './lib'))).toBe('1\n');
-    const old = outputOf(load('.hbs', './lib'), { defaults: '0.8' });
-    await expect(old).rejects.toThrow("defaults: '0.9'");
   });
 
   it.each([
@@ -103,11 +100,6 @@ describe('emitDecoratorMetadata without a compiler API', () => {
   it('fails the run', async () => {
     await expect(outputOf(files)).rejects.toThrow(/emitDecoratorMetadata for .*main\.ts is not/);
   });
-
-  it('warns with the defaults of 0.8', async () => {
-    expectWarning(/emitDecoratorMetadata for .*main\.ts has no effect/);
-    expect(await outputOf(files, { defaults: '0.8' })).toBe('A\n');
-  });
 });
 
 it.each([
@@ -147,7 +139,7 @@ describe("a module on the node's disk", () => {
       'changed.json': '"real"',
       'removed.js': 'module.exports = "kept"',
     });
-    const world = emptyWorld({ defaults: '0.9' });
+    const world = emptyWorld();
     const programs = ['b', 'a', 'c'].map((name) => world.addProgram(name, file));
     await world.runAsync(10);
     const real = 'MODULE_NOT_FOUND real kept\nERR_MODULE_NOT_FOUND\n';
@@ -192,7 +184,7 @@ it.each([
   ['reallyExit(3)', 3],
 ])('process.%s ends a program at once, without its exit listeners', async (call, exitCode) => {
   const main = `process.on('exit', () => console.log('listener')); process.${call}; console.log('after')`;
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   const program = world.addProgram('a', writeProgram({ 'main.js': main }));
   await world.runAsync(10);
   expect([program.stdout, program.exitCode]).toEqual(['', exitCode]);

@@ -3,16 +3,11 @@ import { homedir } from 'node:os';
 import { dirname } from 'node:path';
 import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
-import type { WorldDefaults } from '../../src/world-defaults.js';
-import { emptyWorld, outputOf, writeProgram } from './program-files.js';
+import { emptyWorld, writeProgram } from './program-files.js';
 
 /** Runs a program in two nodes of one world, closes the world, and returns both outputs. */
-async function outputsOf(
-  source: string,
-  env: Record<string, string> = {},
-  defaults: WorldDefaults = '0.9',
-): Promise<string[]> {
-  const world = emptyWorld({ defaults });
+async function outputsOf(source: string, env: Record<string, string> = {}): Promise<string[]> {
+  const world = emptyWorld();
   const file = writeProgram({ 'main.js': source });
   const programs = ['a', 'b'].map((name) => world.addProgram(name, file, { env, args: [name] }));
   await world.runAsync(1000);
@@ -68,11 +63,10 @@ it("takes the home folder from a program's HOME", async () => {
   const source = "console.log(require('os').homedir())";
   expect(await outputsOf(source, { HOME: '/srv/a' })).toContain('/srv/a\n');
   expect(await outputsOf(source)).toContain(`${homedir()}\n`);
-  expect(await outputsOf(source, { HOME: '/srv/a' }, '0.8')).toContain(`${homedir()}\n`);
 });
 
 it("loads a file of variables from the node's disk into the program alone", async () => {
-  const world = emptyWorld({ defaults: '0.9' });
+  const world = emptyWorld();
   const file = writeProgram({
     'main.js': `process.loadEnvFile();
       console.log(process.env.GIVEN, process.env.LOADED);
@@ -83,9 +77,4 @@ it("loads a file of variables from the node's disk into the program alone", asyn
   await world.runAsync(1000);
   expect(program.stdout).toBe('env a b\nENOENT\n');
   expect(process.env['LOADED']).toBeUndefined();
-});
-
-it('names the option when it refuses a file of variables', async () => {
-  const output = outputOf({ 'main.js': 'process.loadEnvFile()' }, { defaults: '0.8' });
-  await expect(output).rejects.toThrow(/process\.loadEnvFile.*defaults: '0\.9'/);
 });

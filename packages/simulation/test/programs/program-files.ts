@@ -22,12 +22,12 @@ export function emptyWorld(options: Partial<WorldOptions> = {}): World {
   return world;
 }
 
-/** Runs the first file for a second in a world with the defaults of 0.9, and returns its output. */
+/** Runs the first file for a second, and returns its output. */
 export async function outputOf(
   files: Readonly<Record<string, string>>,
   options: Partial<WorldOptions> = {},
 ): Promise<string> {
-  const world = emptyWorld({ defaults: '0.9', ...options });
+  const world = emptyWorld(options);
   const program = world.addProgram('a', writeProgram(files));
   await world.runAsync(1000);
   return program.stdout;

@@ -213,21 +213,18 @@ b\` };
 
 describe('the run fails', () => {
   it.each([
-    ["require('./addon.node')", /the native addon .*addon\.node is not simulated/],
     ["require('dns').lookup = () => {}", 'replacing lookup of node:dns is not simulated'],
     ["process.env.TZ = 'Pacific/Chatham'", 'process.env.TZ is not simulated for a single program'],
     ["require('dns').setServers([])", 'dns.setServers is not simulated in a program file'],
     ["require('stream').setDefaultHighWaterMark(true, 16)", 'setDefaultHighWaterMark is not'],
     ['process.umask(process.umask())', 'process.umask is not simulated'],
-    ["process.chdir('/')", 'process.chdir is not simulated'],
     ["require('child_process').exec('true')", 'exec is not simulated in a program file'],
-    ['process.kill(process.pid + 1, 0)', 'process.kill of another process'],
+    ['process.kill(process.pid + 1)', 'process.kill of another process'],
     ["require('module').register('x')", 'Module.register is not simulated'],
-    ["require('module')._resolveFilename = 1", 'Module._resolveFilename is not simulated'],
-    ["require.extensions['.x'] = 1", 'require.extensions is not simulated'],
+    ["require('module')._findPath = 1", 'Module._findPath is not simulated'],
     ["import('data:text/javascript,').catch(() => {})", 'the import of a data: URL'],
   ])('at %s, even if the program catches the error', async (code, message) => {
-    const files = { 'main.js': `try { ${code} } catch {}`, 'addon.node': '' };
+    const files = { 'main.js': `try { ${code} } catch {}` };
     await expect(outputOf(files)).rejects.toThrow(message);
   });
 

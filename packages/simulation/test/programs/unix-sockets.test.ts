@@ -15,7 +15,7 @@ it.each([
   ['outlasts process.exit', 'process.exit()', 'ECONNREFUSED\nEADDRINUSE\n'],
   ['is removed by a process that ends by itself', 'undefined', 'ENOENT\n'],
 ])('the file of a socket belongs to its node, and %s', async (_, end, afterRestart) => {
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   const file = writeProgram({ 'main.js': `const end = () => ${end}; ${PROBE}` });
   const a = world.addProgram('a', file);
   await world.runAsync(100);
@@ -30,7 +30,7 @@ it('a connection to a real socket fails the run', async () => {
   const server = net.createServer().listen(`${dirname(file)}/s`);
   onTestFinished(() => void server.close());
   await once(server, 'listening');
-  const world = emptyWorld({ defaults: '0.10' });
+  const world = emptyWorld();
   world.addProgram('a', file, { cwd: dirname(file) });
   await expect(world.runAsync(100)).rejects.toThrow(/the real socket .*s is not simulated/);
 });

@@ -17,8 +17,8 @@ function messageOf(work) {
   }
 }
 
-async function runAndClose(defaults, work) {
-  const world = new World({ seed: 1, interceptsNodeApis: true, defaults });
+async function runAndClose(work) {
+  const world = new World({ seed: 1, interceptsNodeApis: true });
   world.addNode('a', () => undefined);
   const message = messageOf(() => world.runIn('a', work));
   await world.close();
@@ -45,15 +45,13 @@ Object.assign(native, { LaterJob, LATER_VALUE: null, later: () => undefined });
 
 const seen = {};
 const useStorage = () => globalThis.localStorage;
-seen.storageOf08 = await runAndClose('0.8', useStorage);
-seen.isRestoredBy08 = native.open === original;
-seen.storage = await runAndClose('0.9', useStorage);
-seen.knownCall = await runAndClose('0.9', () => fs.statSync(path));
-seen.laterClass = await runAndClose('0.9', () => new LaterJob().run());
-seen.laterFunction = await runAndClose('0.9', () => native.later());
+seen.storage = await runAndClose(useStorage);
+seen.knownCall = await runAndClose(() => fs.statSync(path));
+seen.laterClass = await runAndClose(() => new LaterJob().run());
+seen.laterFunction = await runAndClose(() => native.later());
 
 const gate = new EventTarget();
-await runAndClose('0.9', async () => {
+await runAndClose(async () => {
   await new Promise((resolve) => gate.addEventListener('open', resolve, { once: true }));
   seen.lateWrite = messageOf(() => fs.writeFileSync(path, 'late'));
   seen.lateSnapshot = messageOf(() => v8.writeHeapSnapshot(path));
