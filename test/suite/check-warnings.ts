@@ -13,6 +13,15 @@ process.emitWarning = (warning: string | Error, ...rest: unknown[]): void => {
   else Reflect.apply(emitWarning, process, [warning, ...rest]);
 };
 
+// Most tests cause faults on purpose, and pass no logger. `loggedLines` gets these lines.
+// The filter stays, since a test's members may still log while they stop.
+if (console.error.name !== 'printOthers') {
+  const { error: print } = console;
+  console.error = function printOthers(...values: unknown[]): void {
+    if (!/^konsul (warn|error): /.test(String(values[1]))) print(...values);
+  };
+}
+
 function check(): void {
   // Otherwise the order of the tests would decide which of them gets a warning.
   forgetWarnings();

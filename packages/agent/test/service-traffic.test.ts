@@ -11,9 +11,10 @@ import {
   serveAs,
 } from '@konsul/mesh/internal';
 import { silentLogger, systemClock } from '@konsul/runtime';
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../test/support/eventually.js';
 import { agentPorts, freePort, portsBlock } from '../../../test/support/free-port.js';
+import { loggedLines } from '../../../test/support/logged-lines.js';
 import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
 import { unknownRights } from '../src/kit/access-rules.js';
@@ -136,17 +137,14 @@ test('rule 13: a service whose token was deleted admits no caller', async () => 
   };
   await intend('web', 'cache', { Action: 'allow' });
   await expect.poll(call).toBe('cache');
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-  onTestFinished(async () => {
-    await cache.stop();
-    warn.mockRestore();
-  });
+  const lines = loggedLines();
+  onTestFinished(() => cache.stop());
   await put(`acl/token/${AccessorID}`, {}, 'DELETE');
   await intend('web', 'cache', { Action: 'deny' });
   await expect.poll(call).toBe('');
   await expect
-    .poll(() => String(warn.mock.calls))
-    .toMatch(/access\/cache is outdated: .* ACL not found/);
+    .poll(() => String(lines))
+    .toMatch(/may be outdated path=\S*access\/cache .* ACL not found/);
 });
 
 test('proxies do not take the 403 of an agent without servers for a refusal', () => {

@@ -2,10 +2,10 @@ import type { Rng } from '@konsul/runtime/core';
 import {
   type Clock,
   createSystemRng,
+  hostOutputs,
   type Logger,
   type OptionRules,
   option,
-  silentLogger,
   systemClock,
 } from '@konsul/runtime/internal';
 import type { ResponseOf } from './api/routes.js';
@@ -26,7 +26,7 @@ import { type RegisterOptions, type Registration, register } from './recipes/reg
 import { type WatchableRouteName, type WatchOptions, watchRoute } from './recipes/watch.js';
 
 export interface ClientOptions extends ConnectionOptions {
-  /** Gets the failures that the client overcomes by itself; `console` fits. Default: none. */
+  /** Gets the failures that the client overcomes by itself; `console` fits. Default: the standard error. */
   readonly logger?: Logger | undefined;
   /**
    * A call fails if no data arrives for this long; 0 for no limit. Blocking queries, streams,
@@ -86,7 +86,8 @@ export class Client extends ApiClient implements AsyncDisposable {
   /** Call {@link createClient} instead. */
   constructor(given: ClientOptions) {
     const options = readConnectionOptions(given, { call: 'createClient', rules: RULES }, refuse);
-    const { clock = systemClock, rng = createSystemRng(), logger = silentLogger } = options;
+    const { clock = systemClock, rng = createSystemRng() } = options;
+    const { logger } = hostOutputs(options);
     const connection = openConnection(options);
     super(async (request) => {
       const response = await connection.send(request);

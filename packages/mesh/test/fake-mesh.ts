@@ -2,7 +2,14 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { type Clock, createSystemRng, silentLogger, systemClock } from '@konsul/runtime';
+import {
+  type Clock,
+  createSystemRng,
+  type LogFields,
+  logText,
+  silentLogger,
+  systemClock,
+} from '@konsul/runtime/internal';
 import { CountingMetrics } from '@konsul/runtime/testing/internal';
 import { afterAll } from 'vitest';
 import {
@@ -27,6 +34,7 @@ export function uriOf(service: string, datacenter = 'dc1'): string {
 
 /** A fake agent with a certificate authority that issues certificates to services. */
 export class FakeMesh {
+  readonly warnings: string[] = [];
   readonly agent: FakeAgent = new FakeAgent();
   readonly metrics: CountingMetrics = new CountingMetrics();
   readonly datacenter: string;
@@ -45,7 +53,9 @@ export class FakeMesh {
 
   world(clock: Clock = systemClock): MeshWorld {
     const { agent: api, metrics } = this;
-    return { api, clock, metrics, rng: createSystemRng(), logger: silentLogger };
+    const warn = (message: string, fields?: LogFields): void =>
+      void this.warnings.push(logText(message, fields));
+    return { api, clock, metrics, rng: createSystemRng(), logger: { ...silentLogger, warn } };
   }
 
   setRoots(...authorities: readonly Authority[]): void {

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import type { Transport } from '@konsul/client';
 import { expect, onTestFinished, test } from 'vitest';
-import { expectWarning } from '../../../test/support/warnings.js';
 import type { SidecarPlan } from '../src/core/mesh-plan.js';
 import { planSidecar } from '../src/core/plan-sidecar.js';
 import { PlanFollower } from '../src/node/plan-follower.js';
@@ -89,13 +88,15 @@ test('a changed upstream keeps its old plan until the new one is known, and a st
 });
 
 test('a refused token admits nobody, until it is accepted again', async () => {
-  expectWarning(/connect\/access\/web is outdated: .* 403: ACL not found/);
-  const { agent, plan } = await followSidecar();
+  const { agent, plan, mesh } = await followSidecar();
   agent.forbidden.set('connect/access', 'ACL not found');
   agent.set('connect/access/web', accessOf(true));
   await expect
     .poll(() => plan().access)
     .toMatchObject({ isAllowedByDefault: false, rules: [], refusal: 'ACL not found' });
+  expect(String(mesh.warnings)).toMatch(
+    /outdated path=\S*connect\/access\/web .* 403: ACL not found/,
+  );
   agent.forbidden.clear();
   await expect.poll(() => plan().access?.isAllowedByDefault).toBe(true);
 });

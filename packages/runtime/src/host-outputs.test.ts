@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { loggedLines } from '../../../test/support/logged-lines.js';
 import { hostOutputs } from './host-outputs.js';
-import type { Logger } from './logger.js';
+import { createEventHub } from './internal.js';
+import { type Logger, silentLogger } from './logger.js';
 import type { Metrics } from './metrics.js';
 
 const refuse = (): never => {
@@ -76,5 +78,28 @@ test('logger and metrics get all calls, as methods of their own object', () => {
   expect(sink.heard).toEqual([
     ['begun', { name: 'a' }],
     ['members', 3, { area: 'wan' }],
+  ]);
+});
+
+test('without a logger, the error of a listener goes to the standard error', () => {
+  const lines = loggedLines();
+  for (const options of [{ logger: silentLogger }, {}]) {
+    const hub = createEventHub<{ change: [] }>(hostOutputs(options).logger);
+    hub.on('change', refuse);
+    hub.emit('change');
+  }
+  expect(lines).toEqual([expect.stringMatching(/^konsul error: .* error=Error: not so\n +at /)]);
+});
+
+test('the default logger prints no lower levels, and escapes the strings of peers', () => {
+  const lines = loggedLines();
+  const { logger } = hostOutputs({});
+  logger.debug('a detail');
+  logger.info('a member has joined');
+  logger.warn('refused', { name: 'a\nkonsul error: %s', from: { port: 1 }, keys: [1, 2] });
+  expect(lines).toEqual([
+    expect.stringMatching(
+      /^konsul warn: refused name=a\S+konsul error: %s from={ port: 1 } keys=1,2$/,
+    ),
   ]);
 });

@@ -1,5 +1,8 @@
-import { type Logger, silentLogger } from './logger.js';
+import type { Logger } from './logger.js';
 import { type Metrics, silentMetrics } from './metrics.js';
+import { createStandardErrorLogger } from './standard-error-logger.js';
+
+const DEFAULT_LOGGER = createStandardErrorLogger('konsul');
 
 /** The logger and the metrics that a library gets from its host. */
 export interface HostOutputs {
@@ -9,14 +12,14 @@ export interface HostOutputs {
 
 /**
  * Wraps the host's logger and metrics so that their errors do not reach the library. Errors of the
- * logger are dropped. Errors of the metrics are logged, once for each metric name. An output that
- * the host left out is silent.
+ * logger are dropped. Errors of the metrics are logged, once for each metric name. Without a logger,
+ * warnings and errors go to the standard error.
  */
 export function hostOutputs(options: {
   readonly logger?: Logger | undefined;
   readonly metrics?: Metrics | undefined;
 }): HostOutputs {
-  const logger = options.logger === undefined ? silentLogger : guardedLogger(options.logger);
+  const logger = guardedLogger(options.logger ?? DEFAULT_LOGGER);
   const metrics =
     options.metrics === undefined ? silentMetrics : guardedMetrics(options.metrics, logger);
   return { logger, metrics };

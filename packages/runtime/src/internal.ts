@@ -62,6 +62,7 @@ export { PendingCommands } from './pending-commands.js';
 export { realTimers } from './real-timers.js';
 export { secretDisk } from './secret-disk.js';
 export { plainAddress, SourceLimits } from './source-limits.js';
+export { createStandardErrorLogger, logText } from './standard-error-logger.js';
 export { describeIssues } from './standard-schema.js';
 export { startReason } from './start-reason.js';
 export { trustAnchors } from './trust-anchors.js';

@@ -1,7 +1,10 @@
 /** The values of a log line. They are printed after the message. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** The log of the host. Messages are fixed texts; the values belong into `fields`. */
+/**
+ * The log of the host. Messages are fixed texts; the values belong into `fields`. Without one, every
+ * package prints its warnings and errors to the standard error.
+ */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;
@@ -11,7 +14,7 @@ export interface Logger {
 
 const ignore = (): void => undefined;
 
-/** A logger that ignores everything. It is the default in all packages. */
+/** A logger that ignores everything. */
 export const silentLogger: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 /**

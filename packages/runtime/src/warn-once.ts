@@ -3,8 +3,8 @@ const WARNING_COUNT_MAX = 1000;
 const given = new Set<string>();
 
 /**
- * Reports a mistake in the calling program as a warning of the process, once for each text. A logger
- * would not do, because the default one is silent.
+ * Reports a mistake in the calling program as a warning of the process, once for each text. It
+ * needs no logger, and shows under a silent one.
  */
 export function warnOnce(message: string): void {
   if (given.has(message) || given.size >= WARNING_COUNT_MAX) return;

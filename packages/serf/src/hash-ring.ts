@@ -16,7 +16,7 @@ export interface HashRingOptions {
   readonly weightTag?: string;
   /** The number of distinct owners of each key, 1 to 1,024. Default 1. */
   readonly replicas?: number;
-  /** Gets unreadable weights, and the errors of listeners. Default silent. */
+  /** Gets unreadable weights, and the errors of listeners. Default: the standard error. */
   readonly logger?: Logger;
 }
 

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { expectWarning } from '../../../test/support/warnings.js';
+import { loggedLines } from '../../../test/support/logged-lines.js';
 import { createSerf, type Serf, SerfError } from '../src/index.js';
 
 // Passes a value that the type checker refuses but plain JavaScript does not.
@@ -148,7 +148,7 @@ test.each(['0.0.0.0', '::', '224.0.0.1', 'ff02::1', '255.255.255.255'])(
 );
 
 test('an internal error is named in the error that reports it', async () => {
-  expectWarning(/the member "a" has stopped: .* the dice are lost/);
+  const lines = loggedLines();
   let isBroken = false;
   const bind = { host: '127.0.0.1', port: 0 };
   const rng = {
@@ -166,4 +166,5 @@ test('an internal error is named in the error that reports it', async () => {
   expect(await fault).toMatchObject({
     message: '[INTERNAL_FAULT] the member stopped by a defect: Error: the dice are lost',
   });
+  expect(String(lines)).toMatch(/serf member stopped by a defect .*the dice are lost/);
 });

@@ -19,7 +19,6 @@ export { JoinLog } from './node/join-log.js';
 export { labelledCodec } from './node/labelled-codec.js';
 export { advertisableAddresses, announcedHost } from './node/machine-address.js';
 export { createRejectionLog } from './node/rejection-log.js';
-export { warnOfStop } from './node/report-stop.js';
 export { othersAmong, quietOnAbort, retryJoin } from './node/retry-join.js';
 export { askSeeds, checkSeeds, SEED_OPTION_RULES } from './node/seeds.js';
 export { SwimIo } from './node/swim-io.js';

@@ -47,7 +47,7 @@ export interface SwimOptions extends SeedOptions {
   readonly rng?: Rng;
   /** Resolves names given to `join` and `seeds`. Default the system's. */
   readonly lookup?: HostLookup;
-  /** Gets warnings of problems in the background. Default silent. */
+  /** Gets warnings of problems in the background. Default: the standard error. */
   readonly logger?: Logger;
   readonly metrics?: Metrics;
 }

@@ -5,8 +5,9 @@ import { discover } from '@konsul/discovery';
 import { silentLogger } from '@konsul/runtime';
 import { seededRng } from '@konsul/runtime/core';
 import * as fc from 'fast-check';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { loggedLines } from '../../../../test/support/logged-lines.js';
 import { inFederation, type Scenario } from '../federation/simulated-calls.js';
 import { changingToken } from './changing-tokens.js';
 
@@ -140,8 +141,7 @@ test('ten changes with short gaps do not even end a term', async () => {
 test.each(['fixed', 'changing'])('a %s token that stays refused is reported by all', (kind) =>
   inFederation(ONE_DATACENTER, async (scenario) => {
     const { federation, dc1, until } = scenario;
-    const emit = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-    onTestFinished(() => emit.mockRestore());
+    const lines = loggedLines();
     const { current, revoke } = await changingToken(scenario);
     const token = kind === 'fixed' ? current() : current;
     const konsul = federation.agent('dc1').createClient({ token });
@@ -155,11 +155,10 @@ test.each(['fixed', 'changing'])('a %s token that stays refused is reported by a
     await until(async () => copy.problems.length === 2);
     expect(copy.problems).toMatchObject([{ code: 'UNKNOWN_TOKEN' }, { code: 'UNKNOWN_TOKEN' }]);
     expect([copy.live.error, quiet.error]).toMatchObject([{ status: 403 }, { status: 403 }]);
-    expect(emit.mock.calls.map(([text]) => String(text).split(':')[0]).sort()).toEqual([
-      'health/service/orders is outdated',
-      'the heartbeats of "orders-80" fail',
-      'the live value "setting" is outdated',
-    ]);
+    const refusals = lines.filter((line) => line.includes('403')).join('\n');
+    expect(refusals).toMatch(/may be outdated path=\S*health\/service\/orders /);
+    expect(refusals).toContain('a heartbeat has failed id=orders-80 ');
+    expect(refusals).toContain('a live value is outdated key=setting ');
     quiet.stop();
     await copy.stop();
   }),

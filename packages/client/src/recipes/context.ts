@@ -7,12 +7,11 @@ import {
   type OptionRules,
   option,
   parseGoDurationMs,
-  silentLogger,
 } from '@konsul/runtime/internal';
 import type { ApiClient } from '../calls/api-client.js';
 import { readNames } from '../calls/option-names.js';
 import type { QueuePlace } from '../calls/transport.js';
-import { ApiError, isApiError, isRefusal } from '../errors.js';
+import { ApiError } from '../errors.js';
 import type { TokenState } from '../node/followed-token.js';
 
 /** The parts of a client on which watches, registrations and locks run. */
@@ -86,15 +85,4 @@ export function checkedOptions<Options extends object>(
   const options = readNames(given, { ...names, known, unknown: 'keep' });
   checkOptions(options, rules, refuse);
   return options;
-}
-
-/** A refused token does not pass by itself, so a program without a logger gets a process warning. */
-export function warnOfRefusal(
-  { logger }: Context,
-  effect: string,
-  { error, before }: { readonly error: unknown; readonly before: unknown },
-): void {
-  const isRefused = (one: unknown): boolean => isApiError(one) && isRefusal(one);
-  if (logger !== silentLogger || !isRefused(error) || isRefused(before)) return;
-  process.emitWarning(`${effect}: ${(error as Error).message}`, { type: 'KonsulWarning' });
 }

@@ -4,7 +4,7 @@ import type { Answer } from '../calls/answer.js';
 import type { Attempt } from '../calls/blocking-query.js';
 import type { UntypedOptions } from '../calls/call-options.js';
 import { linkedController } from '../calls/timers.js';
-import { type Context, checkArgument, warnOfRefusal } from './context.js';
+import { type Context, checkArgument } from './context.js';
 import { RetryPolicy } from './retry.js';
 import { type StandardSchema, validateValue } from './standard-schema.js';
 import { readAttempts, type WatchOptions } from './watch.js';
@@ -102,10 +102,6 @@ export class LiveValue<Value> implements AsyncIterable<Value>, AsyncDisposable {
       } catch (error) {
         const level = this.#error?.message === (error as Error).message ? 'debug' : 'warn';
         logger[level]('a live value is outdated', { key: params.key, error });
-        if (onError === undefined) {
-          const effect = `the live value "${params.key}" is outdated`;
-          warnOfRefusal(this.#context, effect, { error, before: this.#error });
-        }
         this.#error = error as Error;
         try {
           onError?.(error);

@@ -4,7 +4,7 @@ import { randomUuid } from '@konsul/runtime/core/internal';
 import { type OptionRules, option } from '@konsul/runtime/internal';
 import type { AgentServiceRegistration } from '../api/index.js';
 import { linkedController, sleepUntil } from '../calls/timers.js';
-import { isApiError } from '../errors.js';
+import { isApiError, isRefusal } from '../errors.js';
 import {
   CALL_MS_MAX,
   type CallLimits,
@@ -16,7 +16,6 @@ import {
   refuse,
   signalRule,
   waitRule,
-  warnOfRefusal,
 } from './context.js';
 import { outlastElection, RetryPolicy } from './retry.js';
 
@@ -268,12 +267,9 @@ class Heartbeat implements Registration {
         await this.#report(health);
         this.error = undefined;
       } catch (error) {
-        logger[this.error === undefined ? 'warn' : 'debug']('a heartbeat has failed', {
-          id: this.id,
-          error,
-        });
-        const effect = `the heartbeats of "${this.id}" fail`;
-        warnOfRefusal(this.#context, effect, { error, before: this.error });
+        // A refused token does not pass by itself, so it also shows after other failures.
+        const isNew = this.error === undefined || (isRefused(error) && !isRefused(this.error));
+        logger[isNew ? 'warn' : 'debug']('a heartbeat has failed', { id: this.id, error });
         this.error = error as Error;
       }
     }
@@ -368,4 +364,8 @@ class Heartbeat implements Registration {
   get #limits(): CallLimits {
     return { timeoutMs: CALL_MS_MAX, isBackground: true, queue: { to: 'agent' } };
   }
+}
+
+function isRefused(error: unknown): boolean {
+  return isApiError(error) && isRefusal(error);
 }

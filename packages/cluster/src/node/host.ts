@@ -1,11 +1,9 @@
 import {
   type Clock,
+  createStandardErrorLogger,
   createSystemRng,
   type Disk,
-  escapeControls,
   hostOutputs,
-  isError,
-  type LogFields,
   type Logger,
   type Metrics,
   nodeDisk,
@@ -31,12 +29,7 @@ export interface Host {
 }
 
 /** A group that waits for a person must be able to say so, also in a program without a logger. */
-export const standardErrorLogger: Logger = {
-  debug: () => undefined,
-  info: () => undefined,
-  warn: (message, fields) => writeLine('warn', message, fields),
-  error: (message, fields) => writeLine('error', message, fields),
-};
+export const standardErrorLogger: Logger = createStandardErrorLogger('cluster');
 
 export function hostOf(options: ClusterOptions, faultGraceMs: Host['faultGraceMs']): Host {
   const { clock = systemClock, rng = createSystemRng(), disk = nodeDisk } = options;
@@ -54,18 +47,4 @@ export function hostOf(options: ClusterOptions, faultGraceMs: Host['faultGraceMs
 export function randomId(rng: Rng): string {
   const half = (): string => (rng.uint32() >>> 8).toString(16).padStart(6, '0');
   return half() + half();
-}
-
-export function logText(message: string, fields: LogFields = {}): string {
-  const values = Object.entries(fields).map(([key, value]) => {
-    // Only a stack keeps its lines. Other texts may come from a peer.
-    const lines = isError(value) ? String(value.stack).split('\n') : [String(value)];
-    return ` ${key}=${lines.map((line) => escapeControls(line)).join('\n  ')}`;
-  });
-  return escapeControls(message, '\n') + values.join('');
-}
-
-function writeLine(level: string, message: string, fields?: LogFields): void {
-  // biome-ignore lint/suspicious/noConsole: unlike the stream, the console survives a closed pipe.
-  console.error('%s', `cluster ${level}: ${logText(message, fields)}`);
 }

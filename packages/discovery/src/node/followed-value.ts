@@ -8,7 +8,7 @@ import {
   isRefusal as isRefusedCall,
   type Position,
 } from '@konsul/client/internal';
-import { type Clock, type Logger, silentLogger } from '@konsul/runtime';
+import type { Clock, Logger } from '@konsul/runtime';
 import type { Rng } from '@konsul/runtime/core';
 import { DiscoveryError } from '../errors.js';
 import type { AgentApi } from './agent-client.js';
@@ -122,14 +122,11 @@ export class FollowedValue {
     const { logger } = this.#world;
     const { path } = this.#followed;
     this.#error = this.#errorOf(error);
-    const { cause, message } = this.#error;
+    const { cause } = this.#error;
     const isNewRefusal = !this.#isRefused && isApiError(cause) && isRefusedCall(cause);
     this.#isRefused ||= isNewRefusal;
     const level = failureCount === 1 || isNewRefusal ? 'warn' : 'debug';
     logger[level]('an answer of the agent may be outdated', { path, error });
-    // A refusal does not pass by itself, so it must show in a program without a logger, too.
-    if (isNewRefusal && logger === silentLogger)
-      process.emitWarning(`${path} is outdated: ${message}`, { type: 'KonsulWarning' });
   }
 
   /** Calls `onValue` itself, so that an answer which the listener cannot read counts as a failure. */

@@ -1,14 +1,14 @@
 import { type AgentOptions, createAgentApi, type FollowWorld } from '@konsul/discovery/internal';
+import type { Rng } from '@konsul/runtime/core';
 import {
   type Clock,
   createSystemRng,
+  hostOutputs,
   type Logger,
   type Metrics,
-  silentLogger,
   silentMetrics,
   systemClock,
-} from '@konsul/runtime';
-import type { Rng } from '@konsul/runtime/core';
+} from '@konsul/runtime/internal';
 
 /**
  * The dependencies of this package's parts: the agent, a clock, randomness, a logger and metrics.
@@ -29,9 +29,15 @@ export interface MeshOptions extends AgentOptions {
 export function meshWorld({
   clock = systemClock,
   rng = createSystemRng(),
-  logger = silentLogger,
+  logger,
   metrics = silentMetrics,
   ...agent
 }: MeshOptions = {}): MeshWorld {
-  return { api: createAgentApi(agent), clock, rng, logger, metrics };
+  return {
+    api: createAgentApi(agent),
+    clock,
+    rng,
+    logger: hostOutputs({ logger }).logger,
+    metrics,
+  };
 }

@@ -1,5 +1,6 @@
 import { silentLogger } from '@konsul/runtime';
 import { describe, expect, it, vi } from 'vitest';
+import { loggedLines } from '../../../../test/support/logged-lines.js';
 import { formGroup } from '../../src/index.js';
 import { command, KeyValueMachine } from './key-value-machine.js';
 import { named, StreamGroup } from './stream-group.js';
@@ -138,16 +139,16 @@ it('logs an error on both sides when a founder without its disk founds a second 
 });
 
 it('a server without a logger or a listener says why it has stopped', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const lines = loggedLines();
   const cluster = new VirtualCluster();
   const { raft, machine } = await cluster.found(['lonely']);
   machine.apply = () => {
     throw new Error('no such column');
   };
   await cluster.until(raft.propose(command('k', 'v')).catch(() => undefined));
-  const warnings = warn.mock.calls.map(([text]) => text);
-  warn.mockRestore();
-  expect(warnings).toEqual([expect.stringMatching(/lonely has stopped .*no such column/)]);
+  expect(lines).toEqual([
+    expect.stringMatching(/^konsul error: the node stopped .*no such column/),
+  ]);
   await cluster.stop();
 });
 

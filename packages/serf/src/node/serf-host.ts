@@ -21,7 +21,6 @@ import {
   keyringOf,
   labelledCodec,
   SwimIo,
-  warnOfStop,
 } from '@konsul/swim/internal';
 import { asSerf } from '../config.js';
 import type { SerfCodec } from '../core/codec.js';
@@ -52,7 +51,6 @@ import { SnapshotFile } from './snapshot-file.js';
 export const DEFAULT_BIND: Endpoint = { host: '0.0.0.0', port: 7_946 };
 
 const ONE_START = 'start was called before, and a member starts once; make a new one';
-const NAME_LOST = 'another member has its name; give each member its own';
 const TICK: SerfInput = { type: 'tick' };
 
 /** The parts of a host. */
@@ -213,12 +211,14 @@ export class SerfHost {
   #createIo(): SwimIo {
     const metrics = prefixedMetrics(this.#metrics, 'memberlist.');
     const { bind = DEFAULT_BIND, advertise, transport } = this.#options;
+    const logger = this.#logger;
     return new SwimIo({
       transport:
-        transport ?? createNetworkTransport({ ...bind, advertisedHost: advertise?.host, metrics }),
+        transport ??
+        createNetworkTransport({ ...bind, advertisedHost: advertise?.host, logger, metrics }),
       clock: this.#clock,
       metrics,
-      logger: this.#logger,
+      logger,
       input: (input) => this.#driver?.input(input),
     });
   }
@@ -320,7 +320,7 @@ export class SerfHost {
     const { name } = this.#parts.config.swim;
     if (isNameLost) this.#logger.error('another member has this name', { name });
     emitEvents(this.#parts.hub, events, (event) => this.#incomingQuery(event));
-    if (isNameLost && this.#options.onNameLost !== 'report') this.#stopByItself(NAME_LOST);
+    if (isNameLost && this.#options.onNameLost !== 'report') this.#stopByItself();
   }
 
   #incomingQuery({ key, ...query }: QueryEvent): IncomingQuery {
@@ -360,12 +360,11 @@ export class SerfHost {
     this.#logger.error('serf member stopped by a defect', { error });
     this.#commands.abort(fault);
     this.#parts.hub.emit('fault', fault);
-    this.#stopByItself(detail);
+    this.#stopByItself();
   }
 
   /** Stops the member on its own initiative. Logs errors, because no caller waits for them. */
-  #stopByItself(reason: string): void {
-    warnOfStop(this.#options, reason);
+  #stopByItself(): void {
     this.stop().catch((error: unknown) => {
       this.#logger.error('serf member did not stop cleanly', { error });
     });

@@ -1,6 +1,5 @@
 import { Keyring } from '@konsul/swim';
 import { describe, expect, test } from 'vitest';
-import { expectWarning } from '../../../../test/support/warnings.js';
 import { SerfCluster } from '../support/serf-cluster.js';
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
@@ -68,7 +67,6 @@ describe('a member', () => {
   });
 
   test('stops, or reports it if configured so, if most others know its name at another address', async () => {
-    expectWarning('the member "twin" has stopped: another member has its name');
     for (const onNameLost of ['stop', 'report'] as const) {
       const cluster = new SerfCluster({ seed: 40 });
       await cluster.grow(4);

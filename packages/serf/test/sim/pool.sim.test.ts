@@ -1,6 +1,6 @@
 import type { Endpoint } from '@konsul/runtime';
 import { describe, expect, test } from 'vitest';
-import { expectWarning } from '../../../../test/support/warnings.js';
+import { loggedLines } from '../../../../test/support/logged-lines.js';
 import { type ClusterNode, SerfCluster } from '../support/serf-cluster.js';
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
@@ -92,7 +92,7 @@ describe('a pool', () => {
   test.each([0.5, 80])(
     'stops the newer of two members with the same name, if the older one is %d ms away',
     async (ms) => {
-      expectWarning('the member "n4" has stopped: another member has its name');
+      const lines = loggedLines();
       const cluster = new SerfCluster({ seed: 13 });
       await cluster.grow(5);
       const older = cluster.node('n4');
@@ -104,6 +104,7 @@ describe('a pool', () => {
       await cluster.until(() => newer.serf.state !== 'running', 10_000);
       expect(newer.seen.map(({ type }) => type)).toContain('name-lost');
       expect(older.serf.state).toBe('running');
+      expect(lines).toContain('konsul error: another member has this name name=n4');
     },
   );
 

@@ -5,6 +5,7 @@ import {
   type DatagramHandler,
   type DatagramTransport,
   type Endpoint,
+  type Logger,
   type Metrics,
   type OptionRules,
   option,
@@ -24,6 +25,7 @@ export interface NetworkTransportOptions {
    * one that a member chooses on this machine.
    */
   readonly advertisedHost?: string | undefined;
+  readonly logger?: Logger;
   readonly metrics?: Metrics;
 }
 
@@ -42,7 +44,7 @@ interface Binding {
 
 const RULES: OptionRules<NetworkTransportOptions> = {
   required: { host: option.text, port: option.integer(0, 65_535) },
-  optional: { advertisedHost: option.anything, metrics: option.metrics },
+  optional: { advertisedHost: option.anything, logger: option.logger, metrics: option.metrics },
 };
 
 /**
@@ -106,7 +108,7 @@ interface Handlers {
 }
 
 async function bind(given: NetworkTransportOptions, handlers: Handlers): Promise<Binding> {
-  const { advertisedHost, ...place } = given;
+  const { advertisedHost, logger, ...place } = given;
   const options = { ...place, host: listeningHost(place.host, advertisedHost) };
   const attemptCount = options.port === 0 ? ATTEMPT_COUNT_MAX : 1;
   for (let attempt = 1; ; attempt += 1) {
@@ -114,7 +116,7 @@ async function bind(given: NetworkTransportOptions, handlers: Handlers): Promise
     const endpoint = await streams.listen(handlers.accept, { isExclusive: true });
     // Bind UDP to the IP address that TCP got, because a host name may resolve to several
     // addresses.
-    const datagrams = createUdpTransport({ ...options, ...endpoint });
+    const datagrams = createUdpTransport({ ...options, ...endpoint, ...(logger && { logger }) });
     datagrams.watchWritable?.(handlers.reportWritable);
     try {
       await datagrams.listen(handlers.receive, { isExclusive: true });

@@ -3,10 +3,10 @@ import {
   type Clock,
   type Endpoint,
   errorCodesOf,
+  hostOutputs,
   isError,
   type Logger,
   type Metrics,
-  silentLogger,
   silentMetrics,
 } from '@konsul/runtime/internal';
 import type { SwimEffect } from '../core/effect.js';
@@ -22,7 +22,7 @@ export interface SwimIoOptions {
   /** Called with the events of the transport; pass them to the driver. */
   readonly input: (input: SwimWorldInput) => void;
   readonly metrics?: Metrics;
-  /** Gets each lasting fault once for each peer and reason, and its end. Default silent. */
+  /** Gets each lasting fault once for each peer and reason, and its end. Default: the standard error. */
   readonly logger?: Logger;
   /**
    * Datagrams that are handled per turn of the event loop. Further ones are dropped and counted as
@@ -59,7 +59,8 @@ export class SwimIo {
   constructor(options: SwimIoOptions) {
     this.#options = options;
     this.#metrics = options.metrics ?? silentMetrics;
-    const { clock, logger = silentLogger } = options;
+    const { clock } = options;
+    const { logger } = hostOutputs(options);
     this.#logRejection = createRejectionLog({ clock, logger });
     this.#peerLog = new PeerLog({ clock, logger });
     this.#datagramCountMax = options.datagramCountPerTurnMax ?? DEFAULT_DATAGRAM_COUNT_PER_TURN_MAX;

@@ -36,7 +36,6 @@ import { emitEvents } from './emit-events.js';
 import { JoinLog } from './join-log.js';
 import { labelledCodec } from './labelled-codec.js';
 import { createNetworkTransport } from './network-transport.js';
-import { warnOfStop } from './report-stop.js';
 import { othersAmong, quietOnAbort, type RetryJoinOptions, retryJoin } from './retry-join.js';
 import { askSeeds, checkSeeds } from './seeds.js';
 import { SwimIo } from './swim-io.js';
@@ -101,7 +100,7 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     const { bind = DEFAULT_BIND, advertise } = options;
     const transport =
       options.transport ??
-      createNetworkTransport({ ...bind, advertisedHost: advertise?.host, metrics });
+      createNetworkTransport({ ...bind, advertisedHost: advertise?.host, logger, metrics });
     this.#io = new SwimIo({
       transport,
       clock: this.#clock,
@@ -349,7 +348,6 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     const detail = `the member stopped by a defect: ${String(error)}`;
     const fault = new SwimError('INTERNAL_FAULT', detail, { cause: error });
     this.#outputs.logger.error('swim member stopped by a defect', { error });
-    warnOfStop(this.#options, detail);
     this.#commands.abort(fault);
     this.#hub.emit('fault', fault);
     this.stop().catch((stopError: unknown) => {

@@ -5,6 +5,7 @@ import {
   type Endpoint,
   type Rng,
   type StreamTransport,
+  silentLogger,
   unknownOption,
 } from '@konsul/runtime/internal';
 import { resolveConfig, type SwimConfigInput } from '../config.js';
@@ -139,6 +140,7 @@ export function startSimulatedSwim(
   const io: SwimIo = new SwimIo({
     transport: { datagrams, streams },
     clock,
+    logger: silentLogger,
     input: (input) => driver.input(input),
   });
   const driver = new Driver<SwimInput, SwimEffect>({

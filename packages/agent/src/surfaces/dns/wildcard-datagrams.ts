@@ -8,6 +8,7 @@ import {
   type Logger,
   type Metrics,
   machineAddresses,
+  silentLogger,
   type UdpTransport,
   type UdpTransportOptions,
 } from '@konsul/runtime/internal';
@@ -201,7 +202,7 @@ export class WildcardDatagrams implements DatagramTransport {
 }
 
 async function freePort(host: string): Promise<number> {
-  const trial = createUdpTransport({ host, port: 0 });
+  const trial = createUdpTransport({ host, port: 0, logger: silentLogger });
   return (await trial.listen(() => undefined).finally(() => trial.close())).port;
 }
 

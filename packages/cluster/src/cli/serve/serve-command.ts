@@ -5,11 +5,11 @@ import {
   type Clock,
   type LogFields,
   type Logger,
+  logText,
 } from '@konsul/runtime/internal';
 import type { Cluster } from '../../cluster.js';
 import { isClusterError } from '../../errors.js';
 import { startMember } from '../../member/start-cluster.js';
-import { logText } from '../../node/host.js';
 import { sleep } from '../../node/waiting.js';
 import type { Store } from '../../store/api/store.js';
 import { CommandError, type Context, EXIT_FAILED } from '../context.js';
