@@ -173,6 +173,7 @@ export const SERF_OPTION_RULES: OptionRules<SerfOptions> = {
     clock: option.clock,
     rng: option.rng,
     ...SEED_OPTION_RULES,
+    replaysOldEvents: option.flag,
     seedsIgnoreOldEvents: option.flag,
     lookup: option.callback,
     logger: option.logger,

@@ -20,7 +20,7 @@ import type { Tags } from './core/messages.js';
 import type { SerfStats } from './core/stats.js';
 import type { SerfEvents } from './events.js';
 
-/** The options of a member. Only the name is required. */
+/** The options of a member. The name is required, and off loopback a label or a `keyring`. */
 export interface SerfOptions extends SeedOptions {
   /** Unique within the pool, 1 to 255 bytes. */
   readonly name: string;
@@ -47,13 +47,22 @@ export interface SerfOptions extends SeedOptions {
    */
   readonly defaultPort?: number;
   /**
-   * Ignore user events from before the first join through `seeds`, as `ignoreOldEvents` does for
-   * `join`. A join that heals a partition still delivers its events. Default false.
+   * Deliver the pool's recent user events from before this process met it, whichever side has joined.
+   * A restarted member then gets events that it has handled before. Default false. A member whose
+   * snapshot has kept its pool gets the events that it has missed in any case.
+   */
+  readonly replaysOldEvents?: boolean;
+  /**
+   * The `ignoreOldEvents` of the first join through `seeds`. A join that heals a partition still
+   * delivers its events.
    */
   readonly seedsIgnoreOldEvents?: boolean;
   /** The transport for gossip. Default: UDP and TCP on the `bind` address. */
   readonly transport?: SwimTransport;
-  /** Label, compression and limits of the wire format. */
+  /**
+   * Label, compression and limits of the wire format. A member that binds another address than loopback
+   * needs a label or a `keyring`, unless it has a `transport`; `label: ''` chooses none.
+   */
   readonly wire?: Omit<MemberlistCodecOptions, 'keyring'>;
   /**
    * The keys of an encrypted pool: one key as bytes or base64, a list with the primary key first, the
@@ -124,8 +133,11 @@ export interface SerfOptions extends SeedOptions {
 
 /** Options of a join. */
 export interface JoinOptions {
-  /** Ignore user events from before the join. Default false. */
-  readonly ignoreOldEvents?: boolean;
+  /**
+   * Whether to ignore user events from before the join. By default a process ignores them only when it
+   * first meets its pool; see `replaysOldEvents`. Events that it has ignored once stay ignored.
+   */
+  readonly ignoreOldEvents?: boolean | undefined;
   /**
    * Join a peer that is given as `name/host:port` only if the member with that name answers there.
    * Set it for remembered addresses, which another pool may have got since. Default false.

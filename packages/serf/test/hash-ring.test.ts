@@ -113,7 +113,7 @@ test('tags select and weigh members, and only a move is an event', async () => {
 });
 
 test('wrong options and keys are refused', () => {
-  const serf = createSerf({ name: 'a' });
+  const serf = createSerf({ name: 'a', wire: { label: '' } });
   expect(() => createHashRing(serf, { replicas: 0 })).toThrow(
     'replicas must be an integer of 1 to',
   );

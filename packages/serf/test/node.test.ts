@@ -252,7 +252,7 @@ describe('a program that uses a member', () => {
   });
 
   test('gets no result from a member that was not started', async () => {
-    const serf = createSerf({ name: 'a' });
+    const serf = createSerf({ name: 'a', wire: { label: '' } });
     expect(serf.state).toBe('new');
     expect(() => serf.localMember()).toThrow(/\[NOT_RUNNING\]/);
     expect(await codeOf(() => serf.leave())).toBe('NOT_RUNNING');
@@ -310,7 +310,7 @@ describe('a program that uses a member', () => {
   });
 
   test('cannot start a member with tags that are too long for gossip', async () => {
-    const serf = createSerf({ name: 'a', tags: { big: 'x'.repeat(600) } });
+    const serf = createSerf({ name: 'a', tags: { big: 'x'.repeat(600) }, wire: { label: '' } });
     expect(await codeOf(() => serf.start())).toBe('TOO_LARGE');
   });
 

@@ -31,7 +31,11 @@ it('runs in nodes that are functions, without their clock or network', async () 
   const serfs: Serf[] = [];
   await run((world, name) =>
     world.addNode(name, async () => {
-      const serf = createSerf({ name, bind: { host: '0.0.0.0', port: 7946 } });
+      const serf = createSerf({
+        name,
+        bind: { host: '0.0.0.0', port: 7946 },
+        wire: { label: 'test' },
+      });
       serfs.push(serf);
       await serf.start();
       if (name !== 'a') await serf.join(['a:7946']);

@@ -14,6 +14,7 @@ export {
   resolveEach,
   systemLookup,
 } from './node/addresses.js';
+export { checkLabelChosen } from './node/check-label.js';
 export { describeJoinFailures } from './node/command-result.js';
 export { JoinLog } from './node/join-log.js';
 export { labelledCodec } from './node/labelled-codec.js';

@@ -12,7 +12,7 @@ import type { SeedOptions } from './node/seeds.js';
 import type { SwimTransport } from './transport.js';
 import type { MemberlistCodecOptions } from './wire/memberlist-codec.js';
 
-/** The options of a member. Only the name is required. */
+/** The options of a member. The name is required, and off loopback a label or a key in `wire`. */
 export interface SwimOptions extends SeedOptions {
   /** Unique within the cluster, 1 to 255 bytes. */
   readonly name: string;
@@ -32,7 +32,10 @@ export interface SwimOptions extends SeedOptions {
   readonly advertise?: Endpoint;
   /** The member's initial metadata, at most 512 bytes. Default empty. */
   readonly meta?: Uint8Array;
-  /** Label, keys, compression and limits of the wire format. */
+  /**
+   * Label, keys, compression and limits of the wire format. A member that binds another address than
+   * loopback needs a label or a key, unless it has a `transport`; `label: ''` chooses none.
+   */
   readonly wire?: MemberlistCodecOptions;
   /** Replaces memberlist's format; `wire` is then ignored. */
   readonly codec?: SwimCodec;
@@ -151,12 +154,11 @@ export interface Swim extends EventSource<SwimEvents>, AsyncDisposable {
    */
   ping(name: string): Promise<number>;
   /**
-   * Spreads a payload by gossip. A newer one with the same name replaces it.
+   * Sends a payload to every other member, in datagrams. A newer one with the same name replaces it.
+   * A payload may be lost, and may arrive several times.
    *
-   * In clusters of up to 17 members it is sent to every member. In larger clusters it is sent only
-   * to some, whose number grows with the logarithm of the cluster's size, so each receiver must
-   * call `broadcast` again. Put an id into the payload and pass on each id only once, because a
-   * payload arrives several times. A member may still miss it.
+   * Above 17 members, an equal payload that has arrived here within the last second counts as passed
+   * on, and goes only to a few members. So put an id into each payload.
    *
    * @throws SwimError NOT_RUNNING; INVALID_ARGUMENT; TOO_LARGE when it does not fit into a packet
    * of `packetBytesMax`.

@@ -177,7 +177,7 @@ describe('members over UDP and TCP', () => {
   });
 
   test('calls are refused while the member is not running', async () => {
-    const idle = createSwim({ name: 'idle' });
+    const idle = createSwim({ name: 'idle', wire: { label: '' } });
     expect(() => idle.localMember()).toThrow('[NOT_RUNNING]');
     await expect(idle.join(['127.0.0.1'])).rejects.toMatchObject({ code: 'NOT_RUNNING' });
     const payload = new Uint8Array(1);
@@ -212,7 +212,9 @@ describe('members over UDP and TCP', () => {
     class Listener {
       onMemberEvent(): void {}
     }
-    expect(() => createSwim({ name: 'a', delegate: new Listener() })).not.toThrow();
+    expect(() =>
+      createSwim({ name: 'a', delegate: new Listener(), wire: { label: '' } }),
+    ).not.toThrow();
   });
 
   test('metadata above the limit is refused before anything is started', () => {

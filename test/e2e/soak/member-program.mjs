@@ -9,7 +9,7 @@ const JOIN_PAUSE_MS = 500;
 
 const { name, host, port, profile, join } = startArgument();
 const bind = { host, port };
-const swim = createSwim({ name, profile, bind, advertise: bind });
+const swim = createSwim({ name, profile, bind, advertise: bind, wire: { label: '' } });
 const report = (event) => emit({ t: Date.now(), ...event });
 
 swim.on('member-joined', (member) => {

@@ -124,17 +124,19 @@ export class Commands {
     queryClock.witness(recovered.queryTime);
     events.raiseTimeMin(recovered.eventTime + 1);
     queries.raiseTimeMin(recovered.queryTime + 1);
+    if (recovered.alive.keys().some((name) => !this.#context.isLocal(name)))
+      this.#parts.exchange.onPoolRecovered();
     this.#parts.snapshot.begin(recovered);
   }
 
   #join(command: CommandOf<'join'>): void {
     const { commandId, peers, isIgnoringOldEvents, isNameChecked = false } = command;
     const { exchange, intents } = this.#parts;
-    if (isIgnoringOldEvents) exchange.beginIgnoringOldEvents();
+    const endJoin = exchange.beginJoin(isIgnoringOldEvents);
     this.#context.commandSwim(
       (swimCommandId) => ({ type: 'join', commandId: swimCommandId, peers, isNameChecked }),
       (outcome) => {
-        if (isIgnoringOldEvents) exchange.endIgnoringOldEvents();
+        endJoin();
         if (outcome.type === 'joined' && this.#context.state === 'running') intents.announceJoin();
         this.#passOn(commandId, outcome);
       },

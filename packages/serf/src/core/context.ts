@@ -56,6 +56,8 @@ export interface SerfCoreOptions {
   readonly reapTimeoutMs?: (member: SerfMember, timeoutMs: number) => number;
   /** Whether members and clocks are written to a snapshot. Default false. */
   readonly isSnapshotEnabled?: boolean;
+  /** Whether the user events in the first state of the pool are delivered. Default false. */
+  readonly replaysOldEvents?: boolean;
 }
 
 /**

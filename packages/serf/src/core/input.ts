@@ -24,8 +24,8 @@ export type SerfCommand =
       readonly type: 'join';
       readonly commandId: CommandId;
       readonly peers: readonly Endpoint[];
-      /** Whether user events from before the join are ignored. */
-      readonly isIgnoringOldEvents: boolean;
+      /** Whether user events from before the join are ignored. Default: only at the first meeting with the pool. */
+      readonly isIgnoringOldEvents?: boolean | undefined;
       /** Join a peer that has a `name` only if it answers to that name. Default false. */
       readonly isNameChecked?: boolean;
     }

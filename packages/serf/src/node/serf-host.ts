@@ -203,6 +203,7 @@ export class SerfHost {
       swimCodec: labelledCodec(swimCodec, payloadName),
       rng: rng ?? createSystemRng(),
       isSnapshotEnabled: this.#options.snapshotPath !== undefined,
+      replaysOldEvents: this.#options.replaysOldEvents ?? false,
       ...(keyring === undefined ? {} : { keyring: adaptKeyring(keyring) }),
       ...guardedChecks(this.#options, this.#logger),
     });

@@ -11,6 +11,7 @@ import {
 } from '@konsul/runtime/internal';
 import {
   askSeeds,
+  checkLabelChosen,
   checkSeeds,
   isSwimError,
   type JoinFailure,
@@ -92,6 +93,7 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     this.keys = createKeyManager((request) => this.#requestKeys(request));
     this.#codec = createSerfCodec(this.config.protocolVersion);
     this.#host = new SerfHost({ options, config: this.config, codec: this.#codec, hub, outputs });
+    checkLabelChosen(options, { ...wire, keyring });
   }
 
   get state(): SerfState {
@@ -108,8 +110,8 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     await this.#host.start(tags);
     const { core, stopped } = this.#host;
     // A later join heals a partition, whose events are not old to this member.
-    const isIgnoringOldEvents = (): boolean =>
-      this.#options.seedsIgnoreOldEvents === true && core.memberCount <= 1;
+    const isIgnoringOldEvents = (): boolean | undefined =>
+      core.memberCount <= 1 ? this.#options.seedsIgnoreOldEvents : undefined;
     askSeeds({
       options: this.#options,
       defaultPort: this.#defaultPort,
@@ -221,7 +223,7 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
       type: 'join',
       commandId,
       peers,
-      isIgnoringOldEvents: options.ignoreOldEvents ?? false,
+      isIgnoringOldEvents: options.ignoreOldEvents,
       isNameChecked: options.isNameChecked ?? false,
     }));
     if (outcome.type !== 'joined') return [];

@@ -9,7 +9,13 @@ export const KINDS = ['swim', 'serf'] as const;
 /** The options of a member that both packages have, and some of Serf. */
 export type MemberOptions = Pick<
   SerfOptions,
-  'seeds' | 'seedsIgnoreOldEvents' | 'seedIntervalMs' | 'wire' | 'advertise' | 'snapshotPath'
+  | 'seeds'
+  | 'replaysOldEvents'
+  | 'seedsIgnoreOldEvents'
+  | 'seedIntervalMs'
+  | 'wire'
+  | 'advertise'
+  | 'snapshotPath'
 > & {
   /** The member's name, if it differs from that of its node. */
   readonly name?: string;

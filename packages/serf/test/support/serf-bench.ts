@@ -66,6 +66,8 @@ export class SerfBench {
       codec: this.codec,
       swimCodec: this.swimCodec,
       rng: seededRng(1),
+      // The bench begins as a member of its pool, so no event in a state is from before its join.
+      replaysOldEvents: true,
       ...options,
     });
     const start = { type: 'start', address: addressOf('m0'), port: PORT } as const;

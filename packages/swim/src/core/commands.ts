@@ -8,6 +8,7 @@ import {
 } from './config.js';
 import type { SwimContext } from './context.js';
 import { applyDead } from './dead-rule.js';
+import type { DirectBroadcasts } from './direct-broadcasts.js';
 import type { CommandId, SwimCommand } from './input.js';
 import type { Joins } from './joins.js';
 import { isLive } from './member.js';
@@ -31,6 +32,7 @@ export interface CommandParts {
   readonly streams: Streams;
   readonly pushPull: PushPull;
   readonly joins: Joins;
+  readonly direct: DirectBroadcasts;
   /** Starts probes, gossip and exchanges. */
   readonly startTimers: () => void;
 }
@@ -167,6 +169,7 @@ export class Commands {
     payloads.queue(name === undefined ? { bytes: payload } : { bytes: payload, name });
     payloads.prune(config.broadcastCountMax);
     this.#context.hasFreshBroadcast = true;
+    this.#parts.direct.add(payload, name);
   }
 
   pushPull(to: Endpoint | undefined): void {

@@ -2,6 +2,7 @@ import { type Endpoint, unreachable } from '@konsul/runtime/core/internal';
 import { applyAlive } from './alive-rule.js';
 import type { SwimContext } from './context.js';
 import { applyDead } from './dead-rule.js';
+import type { DirectBroadcasts } from './direct-broadcasts.js';
 import { HandOff, type News } from './hand-off.js';
 import type { SwimInput } from './input.js';
 import { isMemberName } from './member.js';
@@ -28,6 +29,7 @@ export interface InboxParts {
   readonly relays: Relays;
   readonly pushPull: PushPull;
   readonly reachability: Reachability;
+  readonly direct: DirectBroadcasts;
 }
 
 /**
@@ -39,6 +41,7 @@ export class Inbox {
   readonly #relays: Relays;
   readonly #pushPull: PushPull;
   readonly #reachability: Reachability;
+  readonly #direct: DirectBroadcasts;
   readonly #handOff: HandOff;
 
   constructor(parts: InboxParts) {
@@ -46,6 +49,7 @@ export class Inbox {
     this.#relays = parts.relays;
     this.#pushPull = parts.pushPull;
     this.#reachability = parts.reachability;
+    this.#direct = parts.direct;
     this.#handOff = new HandOff(parts.context.config.handOffCountMax);
   }
 
@@ -134,6 +138,7 @@ export class Inbox {
         else this.#onDead(message, from);
         break;
       case 'user':
+        this.#direct.onArrival(message.payload);
         this.#onUserMessage(message, from);
         break;
       default:

@@ -25,6 +25,21 @@ export function broadcastBytesMax(context: SwimContext): number {
   return gossipBudgetBytes(context) - COMPOUND_PART_BYTES - USER_TYPE_BYTES;
 }
 
+/** The number of these encoded messages, from the first, that fit into one packet. */
+export function countFitting(
+  context: SwimContext,
+  messages: readonly { readonly bytes: Uint8Array }[],
+): number {
+  let roomBytes = gossipBudgetBytes(context);
+  let count = 0;
+  for (const { bytes } of messages) {
+    roomBytes -= bytes.length + COMPOUND_PART_BYTES;
+    if (roomBytes < 0 || count === COMPOUND_PART_COUNT_MAX) break;
+    count += 1;
+  }
+  return count;
+}
+
 /**
  * Drops updates that do not fit into a packet, because they would stay queued for ever. That can
  * happen if encryption was turned on after they were queued, or if the protocol on top of SWIM

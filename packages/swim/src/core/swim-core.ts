@@ -5,6 +5,7 @@ import { Commands } from './commands.js';
 import type { SwimConfig } from './config.js';
 import { SwimContext, type SwimCoreOptions } from './context.js';
 import { onSuspicionTimeout } from './dead-rule.js';
+import { DirectBroadcasts } from './direct-broadcasts.js';
 import type { SizeWarning, SwimEffect } from './effect.js';
 import { Gossiper } from './gossip.js';
 import { HeldTimers } from './held-timers.js';
@@ -43,6 +44,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
   readonly #prober: Prober;
   readonly #relays: Relays;
   readonly #gossiper: Gossiper;
+  readonly #direct: DirectBroadcasts;
   readonly #pushPull: PushPull;
   readonly #catchUp: CatchUp;
   readonly #nameClaim: NameClaim;
@@ -55,6 +57,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
   constructor(options: SwimCoreOptions) {
     const context = new SwimContext(options);
     this.#context = context;
+    this.#direct = new DirectBroadcasts(context);
     this.#held = new HeldTimers(context.deadlines);
     this.#longWork = new LongWork(context);
     this.#streams = new Streams(context, this.#longWork, (request) =>
@@ -69,12 +72,14 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     this.#nameClaim = new NameClaim(context, this.#pushPull);
     this.#inbox = new Inbox({
       context,
+      direct: this.#direct,
       relays: this.#relays,
       pushPull: this.#pushPull,
       reachability,
     });
     this.#commands = new Commands({
       context,
+      direct: this.#direct,
       streams: this.#streams,
       pushPull: this.#pushPull,
       joins: new Joins(context, this.#pushPull),
@@ -335,6 +340,9 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
         break;
       case 'gossip':
         this.#gossiper.onDeadline(deadline);
+        break;
+      case 'direct-broadcasts':
+        this.#direct.onDeadline();
         break;
       case 'push-pull':
         this.#pushPull.onDeadline(deadline);

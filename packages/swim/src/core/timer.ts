@@ -11,6 +11,7 @@ export type SwimTimer =
   | { readonly type: 'probe-deadline'; readonly seqNo: number }
   | { readonly type: 'suspicion'; readonly name: string }
   | { readonly type: 'gossip' }
+  | { readonly type: 'direct-broadcasts' }
   | { readonly type: 'push-pull' }
   | { readonly type: 'long-work' }
   | { readonly type: 'catch-up' }

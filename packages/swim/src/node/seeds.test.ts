@@ -23,7 +23,7 @@ test.each<Partial<SwimOptions>>([
   { wire: { label: 'pool' } },
   { wire: { keyring: key } },
   { transport: { ...transport, isAuthenticated: true } },
-  { seeds: [] },
+  { seeds: [], wire: { label: '' } },
 ])('seeds are accepted with a label, a key or TLS (%#)', (options) => {
   expect(seeded(options)).not.toThrow();
 });

@@ -31,6 +31,7 @@ import type { JoinResult, Swim, SwimOptions } from '../swim.js';
 import { createMemberlistCodec } from '../wire/memberlist-codec.js';
 import { announcedPlace, readAddress, resolveEach, systemLookup } from './addresses.js';
 import { checkMeta, checkPeers } from './check-arguments.js';
+import { checkLabelChosen } from './check-label.js';
 import { commandResult, joinError, type SwimSuccess } from './command-result.js';
 import { emitEvents } from './emit-events.js';
 import { JoinLog } from './join-log.js';
@@ -54,7 +55,9 @@ const TICK: SwimInput = { type: 'tick' };
 export function createSwim(options: SwimOptions): Swim {
   checkOptions(options, SWIM_OPTION_RULES, refuseOption);
   checkSeeds(options, options.codec === undefined ? options.wire : {});
-  return new SwimNode(options);
+  const member = new SwimNode(options);
+  if (options.codec === undefined) checkLabelChosen(options, options.wire);
+  return member;
 }
 
 class SwimNode extends HubSource<SwimEvents> implements Swim {

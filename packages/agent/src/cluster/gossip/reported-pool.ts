@@ -49,6 +49,9 @@ export function createReportedPool(options: SerfOptions, reporting: PoolReportin
   const pool = createSerf({
     ...options,
     ...hostOptions(options, reporting),
+    // As in Consul, gossip has no label, and only a join ignores old events.
+    wire: { label: '', ...options.wire },
+    replaysOldEvents: true,
     logger,
     metrics,
     ...(validateMember === undefined ? {} : { validateMember: reported(validateMember) }),

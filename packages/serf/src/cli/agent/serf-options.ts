@@ -42,8 +42,10 @@ export function serfOptionsOf(parts: SerfOptionsParts): SerfOptions {
     defaultPort: addresses.bind.port === 0 ? 7_946 : addresses.bind.port,
     clock,
     logger: logBook.logger('serf'),
-    wire: { compression: settings.isCompressionEnabled, ...given('label', settings.label) },
+    wire: { compression: settings.isCompressionEnabled, label: settings.label ?? '' },
     seeds: settings.seeds,
+    // As in Serf, only a join ignores old events.
+    replaysOldEvents: true,
     seedsIgnoreOldEvents: !settings.isReplayingOnJoin,
     ...given('seedIntervalMs', settings.seedIntervalMs),
     isRejoinAfterLeave: settings.isRejoinAfterLeave,

@@ -8,8 +8,10 @@ export class StateExchange {
   readonly #context: SerfContext;
   readonly #intents: Intents;
   readonly #userEvents: UserEvents;
-  /** Number of running joins that were asked to ignore user events from before the join. */
-  #ignoringJoinCount = 0;
+  /** The numbers of running joins that were asked to ignore, or to deliver, user events from before them. */
+  readonly #joinCounts = { ignoring: 0, replaying: 0 };
+  /** Whether this process has had a state of its pool, or a snapshot with it. */
+  #knowsPool = false;
 
   constructor(parts: {
     readonly context: SerfContext;
@@ -21,12 +23,19 @@ export class StateExchange {
     this.#userEvents = parts.userEvents;
   }
 
-  beginIgnoringOldEvents(): void {
-    this.#ignoringJoinCount += 1;
+  /** @returns a function to call at the join's end. */
+  beginJoin(isIgnoringOldEvents: boolean | undefined): () => void {
+    if (isIgnoringOldEvents === undefined) return () => undefined;
+    const kind = isIgnoringOldEvents ? 'ignoring' : 'replaying';
+    this.#joinCounts[kind] += 1;
+    return () => {
+      this.#joinCounts[kind] -= 1;
+    };
   }
 
-  endIgnoringOldEvents(): void {
-    this.#ignoringJoinCount -= 1;
+  /** The snapshot tells which events the member has seen, so all later ones are new to it. */
+  onPoolRecovered(): void {
+    this.#knowsPool = true;
   }
 
   localState(): Uint8Array {
@@ -64,7 +73,10 @@ export class StateExchange {
     const isBelieved = this.#witnessClocks(message);
     this.#mergeIntents(message);
     if (this.#context.config.areEventsAccepted === false) return;
-    const isIgnoringOld = isBelieved && isJoin && this.#ignoringJoinCount > 0;
+    // An exchange with ourselves is no meeting with the pool.
+    const isFirst = isBelieved && !this.#knowsPool && swim.liveMemberCount > 1;
+    this.#knowsPool ||= isFirst;
+    const isIgnoringOld = isBelieved && this.#isIgnoringOld({ isJoin, isFirst });
     if (isIgnoringOld) events.raiseTimeMin(message.eventTime);
     // Events from before the first join are not missed. An exchange with ourselves is no join.
     if (!missed.hasStarted) {
@@ -79,6 +91,13 @@ export class StateExchange {
         this.#userEvents.apply({ type: 'user-event', time, ...event, canCoalesce: false });
       }
     }
+  }
+
+  /** An earlier process may have handled the events in the first state. Serf delivers them by default. */
+  #isIgnoringOld({ isJoin, isFirst }: Record<'isJoin' | 'isFirst', boolean>): boolean {
+    if (isJoin && this.#joinCounts.ignoring > 0) return true;
+    if (isJoin && this.#joinCounts.replaying > 0) return false;
+    return isFirst && this.#context.options.replaysOldEvents !== true;
   }
 
   /**
