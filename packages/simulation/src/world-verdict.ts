@@ -1,5 +1,5 @@
 import { findLateness, requireCheckerResult } from './checker-result.js';
-import { lastEventsText } from './explain/last-events.js';
+import { historyText } from './explain/last-events.js';
 import { printableLines } from './explain/printable.js';
 import { type Timeline, timelineOf } from './explain/timeline.js';
 import { SimulationError, type SimulationErrorCode } from './simulation-error.js';
@@ -53,7 +53,7 @@ export class WorldVerdict<Subject> {
   error(code: SimulationErrorCode, what: string, cause: unknown): SimulationError {
     const text = String(cause instanceof Error ? cause.message : (cause ?? ''));
     const reason = printableLines(text, text.length);
-    const message = `${this.#where()}: ${what}: ${reason}\n${lastEventsText(this.#trace)}`;
+    const message = `${this.#where()}: ${what}: ${reason}\n${historyText(this.#trace)}`;
     return new SimulationError(code, message, { cause });
   }
 }

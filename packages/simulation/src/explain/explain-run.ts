@@ -5,7 +5,7 @@ import { checkArgument, refuseOption, SimulationError } from '../simulation-erro
 import { World } from '../world.js';
 import type { WorldOptions } from '../world-options.js';
 import { extendError, isSkip, messageOf } from './extend-error.js';
-import { lastEventsText } from './last-events.js';
+import { historyText } from './last-events.js';
 import { planText, unlikeFrames } from './plan-text.js';
 import { printableLines } from './printable.js';
 import { RepeatCheck } from './repeat-check.js';
@@ -158,7 +158,7 @@ function explain(
   const where = `seed ${world.seed} at ${world.clock.nowMs().toFixed(3)} ms`;
   const hasEvents =
     failureLine !== undefined || (message.includes(where) && message.includes('\nlast events:\n'));
-  const parts = hasEvents ? [] : [where, lastEventsText(world.trace)];
+  const parts = hasEvents ? [] : [where, historyText(world.trace)];
   const faults = unlikeFrames(printableLines(plan ?? planText(world.trace), PLAN_LENGTH_MAX));
   parts.push(faults === '' ? 'fault plan: none' : `fault plan:\n${faults}`);
   if (pageFile !== undefined) {

@@ -1,4 +1,5 @@
 // Keeps the labels that protocols publish until their bytes reach the network.
+import { crc32 } from 'node:zlib';
 import type { Label } from '@konsul/runtime/internal';
 
 /** A label without its body, which a real socket would keep in memory until it closes. */
@@ -6,6 +7,8 @@ export interface CarriedLabel extends Omit<Label, 'body'> {
   /** The label of the body. */
   readonly inner?: Label | undefined;
   readonly isPoll?: boolean;
+  /** A checksum of a request's body. */
+  readonly fingerprint?: number;
 }
 
 interface KnownBody {
@@ -72,7 +75,8 @@ function contains(bytes: Buffer, { sizeBytes, head, tail }: KnownBody): boolean 
 
 export function addLabel(carrier: object, { body, ...label }: Label): void {
   const isPoll = body !== undefined && polls.has(body);
-  addLabels(carrier, [{ inner: labelOfBody(body), isPoll, ...label }]);
+  const fingerprint = body !== undefined && label.call?.step === 'request' ? crc32(body) : 0;
+  addLabels(carrier, [{ inner: labelOfBody(body), isPoll, fingerprint, ...label }]);
 }
 
 export function addPoll(body: Uint8Array): void {

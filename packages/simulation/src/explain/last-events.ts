@@ -13,6 +13,22 @@ const FILE_LOST = /^\S+ \S+: file lost /;
 const SPLIT_READ = /^\S+ \S+: reads \d+ of \d+ B/;
 const FAULT_END = /^\S+ \S+: (start \d+$|resume$|end of )/;
 
+const CALLS_TITLE = 'calls that were repeated or never answered';
+
+/** The part of an error that says where to look: the calls that went wrong, and the last events. */
+export function historyText(trace: Trace): string {
+  const { shown, moreCount } = timelineOf(trace).calls.notable();
+  const calls = shown.map(({ text }) => printableLine(text, LINE_LENGTH_MAX));
+  if (moreCount > 0) calls.push(`… and ${moreCount} more`);
+  const list = calls.length === 0 ? '' : `${CALLS_TITLE}:\n${calls.join('\n')}\n`;
+  return list + lastEventsText(trace);
+}
+
+/** A message without the `historyText` at its end. */
+export function withoutHistory(message: string): string {
+  return message.split(new RegExp(`\\n(?:${CALLS_TITLE}|last events):\\n`))[0] ?? '';
+}
+
 /** The end of the trace for a terminal, after the latest faults, losses and calls that came before it. */
 export function lastEventsText(trace: Trace): string {
   const timeline = timelineOf(trace);

@@ -18,7 +18,13 @@ export interface Call {
   /** A heartbeat whose error is shown. */
   readonly isPoll: boolean;
   isAnswered: boolean;
+  /** Whether its caller has given it up. */
+  isCancelled: boolean;
+  readonly onAnswer: (hasFailed: boolean) => void;
 }
+
+/** Notes a request that is no heartbeat. */
+export type LogCall = (name: string, fingerprint: number) => Call['onAnswer'];
 
 const OPEN_CALL_COUNT_MAX = 10_000;
 const SHOWN_PART_COUNT_MAX = 8;
@@ -29,21 +35,25 @@ export class MessageNames {
 
   /** @param from - the host and port of the sender. */
   partOf(
-    { text, kind, call, inner, isPoll = false }: CarriedLabel,
+    { text, kind, call, inner, isPoll = false, fingerprint = 0 }: CarriedLabel,
     from: string,
     to: string,
+    log: LogCall,
   ): MessagePart {
     if (call === undefined) return { text, kind };
     const { id, step } = call;
     const detail = inner === undefined ? '' : ` [${inner.text}]`;
     if (step === 'request') {
       const isHeartbeat = isPoll || inner?.kind === 'heartbeat';
-      const begins = { name: `${text} #${id}`, isHeartbeat, isPoll, isAnswered: false };
+      const onAnswer = isHeartbeat ? () => undefined : log(text + detail, fingerprint);
+      const name = `${text} #${id}`;
+      const begins = { name, isHeartbeat, isPoll, isAnswered: false, isCancelled: false, onAnswer };
       this.#open(`${from} ${to} ${id}`, begins);
       return { text: `call ${begins.name}${detail}`, kind: kindOf(begins), begins };
     }
     const key = step === 'cancel' ? `${from} ${to} ${id}` : `${to} ${from} ${id}`;
     const known = this.#openCalls.get(key);
+    if (step === 'cancel' && known !== undefined) known.isCancelled = true;
     if (step === 'answer') this.#openCalls.delete(key);
     const isHidden = known?.isHeartbeat && !(known.isPoll && kind === 'failure');
     return {
@@ -72,6 +82,13 @@ export function kindOfParts(parts: readonly MessagePart[]): MessagePart['kind'] 
   if (kinds.includes('call')) return 'call';
   if (kinds.includes(undefined)) return undefined;
   return kinds.includes('handshake') ? 'handshake' : kinds[0];
+}
+
+/** Notes that a part has reached its receiver. */
+export function onArrival({ ends, kind }: MessagePart): void {
+  if (ends === undefined || ends.isAnswered) return;
+  ends.isAnswered = true;
+  ends.onAnswer(kind === 'failure' || ends.isCancelled);
 }
 
 export function isUnanswered({ begins }: MessagePart): boolean {

@@ -2,10 +2,17 @@ import type { Endpoint, Label } from '@konsul/runtime/internal';
 import type { MessageObserver } from '../network-options.js';
 import type { Trace } from '../trace.js';
 import type { VirtualClock } from '../virtual-clock.js';
+import { HttpCalls } from './http-calls.js';
 import { httpSummary } from './http-summary.js';
 import { collectLabels } from './label-channel.js';
 import { labelOfBody, takeLabels } from './label-store.js';
-import { kindOfParts, MessageNames, type MessagePart } from './message-names.js';
+import {
+  kindOfParts,
+  type LogCall,
+  MessageNames,
+  type MessagePart,
+  onArrival,
+} from './message-names.js';
 import { type Message, timelineOf } from './timeline.js';
 
 const TLS_HANDSHAKE: readonly MessagePart[] = [{ text: 'TLS handshake', kind: 'handshake' }];
@@ -20,6 +27,7 @@ export function recordMessages(
 ): MessageObserver {
   const timeline = timelineOf(trace);
   const names = new MessageNames();
+  const httpCalls = new HttpCalls(timeline.calls);
   const nameOf = ({ host }: Endpoint): string => nameOfAddress.get(host) ?? host;
   const placeOf = (endpoint: Endpoint): string => `${nameOf(endpoint)}:${endpoint.port}`;
   timeline.onClose = collectLabels();
@@ -35,7 +43,15 @@ export function recordMessages(
   };
   return (type, from, to, bytes) => {
     const isDatagram = type === 'datagram';
-    const labelled = takeLabels(bytes).map((one) => names.partOf(one, placeOf(from), placeOf(to)));
+    const [source, target] = [placeOf(from), placeOf(to)];
+    const route = { caller: nameOf(from), callee: target, atMs: clock.nowMs() };
+    const log: LogCall = (name, fingerprint) => timeline.calls.add({ ...route, name, fingerprint });
+    const labelled = takeLabels(bytes).map((one) => names.partOf(one, source, target, log));
+    const summary = isDatagram ? undefined : httpSummary(bytes);
+    const onResponse =
+      summary === undefined
+        ? undefined
+        : httpCalls.onSent({ ...route, from: source, to: target, summary, bytes });
     const isHandshake = !isDatagram && labelled.length === 0 && isTlsHandshake(bytes);
     const parts = isHandshake ? TLS_HANDSHAKE : labelled;
     const message: Message = {
@@ -47,7 +63,7 @@ export function recordMessages(
       to: nameOf(to),
       toPort: to.port,
       sizeBytes: bytes.length,
-      summary: isDatagram ? undefined : httpSummary(bytes),
+      summary,
       parts,
       kind: kindOfParts(parts),
       endLine: undefined,
@@ -58,7 +74,8 @@ export function recordMessages(
     return () => {
       const endLine = trace.lineCount - 1;
       if (isHeartbeat) timeline.markHeartbeat();
-      for (const { ends } of parts) if (ends !== undefined) ends.isAnswered = true;
+      for (const part of parts) onArrival(part);
+      onResponse?.();
       // A link may duplicate a datagram.
       if (message.endLine !== undefined) timeline.addMessage({ ...message, endLine });
       else message.endLine = endLine;

@@ -1,6 +1,7 @@
 import type { Label } from '@konsul/runtime/internal';
 import type { Undo } from '../network-faults.js';
 import type { Trace } from '../trace.js';
+import { CallLog } from './call-log.js';
 import { LineArchive, type NumberedLine } from './line-archive.js';
 import type { MessagePart } from './message-names.js';
 
@@ -91,6 +92,7 @@ export function findTimeline(trace: Trace): Timeline | undefined {
 export class Timeline {
   messages: Message[] = [];
   bands: Band[] = [];
+  readonly calls: CallLog = new CallLog();
   /** The arguments of `applyFaultPlan`, with the instants of the calls. */
   readonly plans: { readonly atMs: number; readonly plan: readonly unknown[] }[] = [];
   /** Gets each line until the world closes. */

@@ -14,8 +14,9 @@ import {
 } from '@konsul/runtime/internal';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { takeLabels } from '../explain/label-store.js';
-import { lastEventsText } from '../explain/last-events.js';
+import { historyText, lastEventsText } from '../explain/last-events.js';
 import { timelineOf } from '../explain/timeline.js';
+import { escapeText } from '../report/svg.js';
 import { World } from '../world.js';
 import type { WorldOptions } from '../world-options.js';
 import { findLostWrites } from './lost-writes.js';
@@ -175,6 +176,23 @@ test.each([
   send('a', type === 'call' ? request('put', 1) : { text: 'update' });
   for (let count = 0; count < 40; count += 1) send('a', { text: 'update' });
   expect(lastEventsText(world.trace).includes('reads 1 of 9 B')).toBe(is);
+});
+
+test('the error and the top of the page list a repeated call, and no answered one', async () => {
+  const { world, send, html } = await connected();
+  const body = (): Uint8Array => Buffer.from('order 1');
+  send('a', BEAT, request('<pay', 1, body()), request('get', 2), request('<pay', 3, Buffer.of(2)));
+  send('a', { text: 'cancellation', call: { id: 1, step: 'cancel' } });
+  send('b', result(1), result(2), result(3));
+  send('a', request('<pay', 4, body()));
+  send('b', result(4));
+  const line = '100.000 a > b:7 <pay: sent 2 times, 1 failed';
+  expect(historyText(world.trace)).toContain(`never answered:\n${line}\nlast events:`);
+  const [, row, text] =
+    /<section id="calls">.*?data-row="(\d+)">(.*?)<\/button><\/pre>/.exec(html()) ?? [];
+  expect(text).toBe(escapeText(line));
+  const { rows } = JSON.parse(/id="data">(.*?)<\/script>/.exec(html())?.[1] ?? '');
+  expect(rows[Number(row)][4]).toContain('sends call &lt;pay #1');
 });
 
 test('heartbeats push no call off the page or out of the last events', async () => {

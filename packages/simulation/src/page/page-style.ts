@@ -36,6 +36,8 @@ input{accent-color:var(--lane,var(--dim))}
 button,#search{padding:3px 9px;border:1px solid var(--grid);border-radius:6px;background:none;color:inherit;font:inherit}
 button{cursor:pointer}button:disabled{cursor:default;opacity:.4}
 #search{width:170px}
+#calls{flex-grow:2}
+#calls button{padding:0;border:0;text-align:left;text-decoration:underline}
 #count{margin:0 8px 0 auto;color:var(--dim)}
 #events{flex:1;min-height:120px;overflow:auto;overflow-anchor:none;border-top:1px solid var(--grid)}
 #heads{position:sticky;top:0;z-index:1;background:var(--back);border-bottom:1px solid var(--grid)}

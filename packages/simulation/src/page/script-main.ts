@@ -76,6 +76,8 @@ export function showPage(window: PageWindow, painter: Painter): void {
   };
   byId('jump').addEventListener('click', () => goTo(data.failureRow));
   byId('loss').addEventListener('click', () => goTo(data.focusRow));
+  for (const call of all('#calls button'))
+    call.addEventListener('click', () => goTo(Number(call.dataset.row)));
   for (const id of ['previous', 'next'] as const)
     byId(id).addEventListener('click', () => goTo(faultRows[id] ?? focusRow));
   byId('all').addEventListener('click', () => {

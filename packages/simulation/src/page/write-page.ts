@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { checkOptions, type OptionRules, option } from '@konsul/runtime/internal';
 import { messageOf } from '../explain/extend-error.js';
+import { withoutHistory } from '../explain/last-events.js';
 import { planText } from '../explain/plan-text.js';
 import { printableLines } from '../explain/printable.js';
 import { type History, timelineOf } from '../explain/timeline.js';
@@ -12,6 +13,7 @@ import { unguarded } from '../node-apis/real-io-guard.js';
 import { escapeText } from '../report/svg.js';
 import { refuseOption, requireOption } from '../simulation-error.js';
 import type { World } from '../world.js';
+import { callsCard } from './calls-card.js';
 import { collectRows } from './collect-rows.js';
 import type { PageData, RowKind } from './page-data.js';
 import { PAGE_STYLE } from './page-style.js';
@@ -74,7 +76,7 @@ function pageHtml(world: World, options: PageOptions): string {
   const timeline = timelineOf(world.trace);
   const thrown = options.failure ?? timeline.failure;
   // The page shows the events that the simulator's own errors list.
-  const failure = thrown === undefined ? undefined : messageOf(thrown).split('\nlast events:\n')[0];
+  const failure = thrown === undefined ? undefined : withoutHistory(messageOf(thrown));
   const history = timeline.history(LINE_COUNT_MAX);
   const atMs = world.clock.nowMs();
   const headline = printableLines(failure ?? '', CARD_LENGTH_MAX).split('\n')[0];
@@ -102,7 +104,7 @@ function pageHtml(world: World, options: PageOptions): string {
 <span id="count"></span><button id="previous">Previous fault</button><button id="next">Next fault</button>
 <button id="loss"${data.focusRow === data.failureRow ? ' hidden' : ''}>Go to the lost write</button>
 <button id="jump">Go to the ${failure === undefined ? 'end' : 'failure'}</button></div>
-<div id="cards">${card('failure', 'Failure', failure && failure + comparedValues(thrown))}${card('plan', 'Fault plan', options.plan ?? planText(world.trace))}</div>
+<div id="cards">${card('failure', 'Failure', failure && failure + comparedValues(thrown))}${callsCard(timeline.calls, data)}${card('plan', 'Fault plan', options.plan ?? planText(world.trace))}</div>
 ${droppedNotice(history)}</header>
 ${filters(data)}
 <main id="events" tabindex="0" style="--name:${nameWidth}ch"><div id="sheet"><div id="heads"><div id="names"></div><div id="ongoing"></div></div><div id="rows"><div id="view"></div></div></div></main>
