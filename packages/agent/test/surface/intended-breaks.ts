@@ -44,6 +44,20 @@ export const EXPORT_BREAKS: readonly string[] = [
   // Unset differs from `false`: writes are then durable while automatic failover is in effect.
   'AgentSettings.globalData.durableWrites was boolean, and is boolean | undefined',
   'AgentSettings.globalData.primaryExecutes was "auto" | "on" | "off", and is "auto" | "on"',
+  // The simulator's defaults of 0.8 and 0.9 are removed.
+  ...[
+    'FederationOptions.world',
+    'RunOptions',
+    'RunWithFaultsOptions.world',
+    'RunWorldOptions',
+    'WorldOptions',
+  ].map(
+    (type) => `${type}.defaults was "0.8" | "0.9" | "0.10" | undefined, and is "0.10" | undefined`,
+  ),
+  ...['World.defaults', 'WorldDefaults'].map(
+    (name) => `${name} was "0.8" | "0.9" | "0.10", and is "0.10"`,
+  ),
+  'VirtualDisk(defaults) is removed',
   // The reason `not-understood-by-all` is removed.
   'RaftError.reason was RaftErrorReason | undefined, and is RaftErrorReason | undefined',
   'RaftErrorDetails.reason was RaftErrorReason | undefined, and is RaftErrorReason | undefined',
