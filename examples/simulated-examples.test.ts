@@ -101,6 +101,7 @@ const NOT_RUN: Readonly<Record<string, readonly string[]>> = {
     'cluster-simulated.ts',
     'guides/test-a-protocol/calm.js',
     'guides/test-a-protocol/faults.js',
+    'guides/test-a-protocol/outage.js',
     'guides/test-a-protocol/shrink.js',
     'guides/test-an-application/calm.js',
     'guides/test-an-application/crashes.js',

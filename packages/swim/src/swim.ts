@@ -37,7 +37,7 @@ export interface SwimOptions extends SeedOptions {
    * loopback needs a label or a key, unless it has a `transport`; `label: ''` chooses none.
    */
   readonly wire?: MemberlistCodecOptions;
-  /** Replaces memberlist's format; `wire` is then ignored. */
+  /** Replaces memberlist's format, and excludes `wire`. */
   readonly codec?: SwimCodec;
   /**
    * The hooks of a protocol on top of SWIM, which can add data to push-pull exchanges and reject

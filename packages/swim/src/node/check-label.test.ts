@@ -34,3 +34,8 @@ test.each<Partial<SwimOptions>>([
 ])('a member needs no further choice (%#)', (options) => {
   expect(createSwim({ name: 'a', ...options }).config.name).toBe('a');
 });
+
+test('a key beside a codec is refused, since it would encrypt nothing', () => {
+  const options = { codec: createMemberlistCodec(), wire: { keyring: new Uint8Array(16) } };
+  expect(() => createSwim({ name: 'a', ...options })).toThrow('wire has no effect beside codec');
+});

@@ -54,7 +54,9 @@ const TICK: SwimInput = { type: 'tick' };
  */
 export function createSwim(options: SwimOptions): Swim {
   checkOptions(options, SWIM_OPTION_RULES, refuseOption);
-  checkSeeds(options, options.codec === undefined ? options.wire : {});
+  if (options.codec !== undefined && options.wire !== undefined)
+    refuseOption('wire has no effect beside codec; pass its label and keyring to the codec');
+  checkSeeds(options, options.wire);
   const member = new SwimNode(options);
   if (options.codec === undefined) checkLabelChosen(options, options.wire);
   return member;
