@@ -14,8 +14,9 @@ import {
 } from '@konsul/runtime/internal';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { takeLabels } from '../explain/label-store.js';
-import { lastEventsText } from '../explain/last-events.js';
+import { historyText, lastEventsText } from '../explain/last-events.js';
 import { timelineOf } from '../explain/timeline.js';
+import { escapeText } from '../report/svg.js';
 import { World } from '../world.js';
 import type { WorldOptions } from '../world-options.js';
 import { findLostWrites } from './lost-writes.js';
@@ -34,7 +35,7 @@ const result = (id: number): Label => ({ text: 'result', call: { id, step: 'answ
 /** Two nodes with one connection. A message takes 10 ms. */
 async function connected(options: Partial<WorldOptions> = {}) {
   const link = { latency: { type: 'fixed', ms: 10 } } as const;
-  const world = new World({ seed: 1, defaults: '0.10', link, ...options });
+  const world = new World({ seed: 1, link, ...options });
   onTestFinished(() => world.close());
   const streams = {} as Record<'a' | 'b', ByteStream>;
   const clocks = {} as { a: Clock };
@@ -167,15 +168,31 @@ test('closing one world leaves the names of another', async () => {
 });
 
 test.each([
-  ['0.10', 'call', false],
-  ['0.10', 'message', true],
-  ['0.9', 'call', true],
-] as const)('with %s and an earlier %s, a split read is listed: %s', async (defaults, type, is) => {
-  const { world, send } = await connected({ defaults });
+  ['call', false],
+  ['message', true],
+] as const)('with an earlier %s, a split read is listed: %s', async (type, is) => {
+  const { world, send } = await connected();
   world.note('b', 'reads 1 of 9 B, and the rest later');
   send('a', type === 'call' ? request('put', 1) : { text: 'update' });
   for (let count = 0; count < 40; count += 1) send('a', { text: 'update' });
   expect(lastEventsText(world.trace).includes('reads 1 of 9 B')).toBe(is);
+});
+
+test('the error and the top of the page list a repeated call, and no answered one', async () => {
+  const { world, send, html } = await connected();
+  const body = (): Uint8Array => Buffer.from('order 1');
+  send('a', BEAT, request('<pay', 1, body()), request('get', 2), request('<pay', 3, Buffer.of(2)));
+  send('a', { text: 'cancellation', call: { id: 1, step: 'cancel' } });
+  send('b', result(1), result(2), result(3));
+  send('a', request('<pay', 4, body()));
+  send('b', result(4));
+  const line = '100.000 a > b:7 <pay: sent 2 times, 1 failed';
+  expect(historyText(world.trace)).toContain(`never answered:\n${line}\nlast events:`);
+  const [, row, text] =
+    /<section id="calls">.*?data-row="(\d+)">(.*?)<\/button><\/pre>/.exec(html()) ?? [];
+  expect(text).toBe(escapeText(line));
+  const { rows } = JSON.parse(/id="data">(.*?)<\/script>/.exec(html())?.[1] ?? '');
+  expect(rows[Number(row)][4]).toContain('sends call &lt;pay #1');
 });
 
 test('heartbeats push no call off the page or out of the last events', async () => {
@@ -193,15 +210,6 @@ test('heartbeats push no call off the page or out of the last events', async () 
   }
   expect(text().match(/receives update/g)).toHaveLength(50);
   expect(html()).toMatch(/The first \d+ lines of the trace were dropped\. Heartbeats before/);
-});
-
-test("with defaults: '0.9', only the page has the names", async () => {
-  const { world, clocks, send, text } = await connected({ defaults: '0.9' });
-  send('a', request('put', 1));
-  send('a', BEAT);
-  labelEvent(clocks.a, { text: 'put has timed out' });
-  expect(lastEventsText(world.trace)).toBe(['last events:', ...world.trace.lines()].join('\n'));
-  expect(text()).toContain('call put #1');
 });
 
 test.each([

@@ -3,8 +3,8 @@ import { beginFault, type Fault, type PlannedFault } from '../fault-plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import type { SimulatedMember, SimulatedProtocol } from '../simulated-protocol.js';
 import { World } from '../world.js';
-import type { WorldDefaults } from '../world-defaults.js';
 import { defaultAddress } from '../world-network.js';
+import type { WorldDefaults } from '../world-options.js';
 import { checkProtocolOptions } from './check-protocol-options.js';
 import { joinTimes, memberNames, type SimulationDescription } from './description.js';
 import { type Detection, DetectionLog, type FalsePositive } from './detection-log.js';
@@ -31,7 +31,7 @@ export interface SimulationResult {
 
 export interface RunOptions {
   readonly protocol: SimulatedProtocol;
-  /** As the option of a world. Members have no disk, so only the messages of errors change. */
+  /** As the option of a world. */
   readonly defaults?: WorldDefaults | undefined;
   /** Called after a sample of the views, at most once per virtual second. */
   readonly progress?: (atMs: number, sample: ViewSample) => void;

@@ -31,12 +31,12 @@ import type { JoinResult, Swim, SwimOptions } from '../swim.js';
 import { createMemberlistCodec } from '../wire/memberlist-codec.js';
 import { announcedPlace, readAddress, resolveEach, systemLookup } from './addresses.js';
 import { checkMeta, checkPeers } from './check-arguments.js';
+import { checkLabelChosen } from './check-label.js';
 import { commandResult, joinError, type SwimSuccess } from './command-result.js';
 import { emitEvents } from './emit-events.js';
 import { JoinLog } from './join-log.js';
 import { labelledCodec } from './labelled-codec.js';
 import { createNetworkTransport } from './network-transport.js';
-import { warnOfStop } from './report-stop.js';
 import { othersAmong, quietOnAbort, type RetryJoinOptions, retryJoin } from './retry-join.js';
 import { askSeeds, checkSeeds } from './seeds.js';
 import { SwimIo } from './swim-io.js';
@@ -54,8 +54,12 @@ const TICK: SwimInput = { type: 'tick' };
  */
 export function createSwim(options: SwimOptions): Swim {
   checkOptions(options, SWIM_OPTION_RULES, refuseOption);
-  checkSeeds(options, options.codec === undefined ? options.wire : {});
-  return new SwimNode(options);
+  if (options.codec !== undefined && options.wire !== undefined)
+    refuseOption('wire has no effect beside codec; pass its label and keyring to the codec');
+  checkSeeds(options, options.wire);
+  const member = new SwimNode(options);
+  if (options.codec === undefined) checkLabelChosen(options, options.wire);
+  return member;
 }
 
 class SwimNode extends HubSource<SwimEvents> implements Swim {
@@ -101,7 +105,7 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     const { bind = DEFAULT_BIND, advertise } = options;
     const transport =
       options.transport ??
-      createNetworkTransport({ ...bind, advertisedHost: advertise?.host, metrics });
+      createNetworkTransport({ ...bind, advertisedHost: advertise?.host, logger, metrics });
     this.#io = new SwimIo({
       transport,
       clock: this.#clock,
@@ -349,7 +353,6 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
     const detail = `the member stopped by a defect: ${String(error)}`;
     const fault = new SwimError('INTERNAL_FAULT', detail, { cause: error });
     this.#outputs.logger.error('swim member stopped by a defect', { error });
-    warnOfStop(this.#options, detail);
     this.#commands.abort(fault);
     this.#hub.emit('fault', fault);
     this.stop().catch((stopError: unknown) => {
