@@ -11,7 +11,7 @@ const SEEDS = (process.env['SEEDS'] ?? '1').split(',').map(Number);
 
 /** A hub of three servers and two spokes. One flag counts up, and no server may show it falling. */
 async function deploy(seed: number) {
-  const world = new World({ seed, defaults: '0.9', tracesNetwork: false });
+  const world = new World({ seed, tracesNetwork: false });
   const sites = new Map<string, Site>();
   const shown = new Map<string, number>();
   const falls: string[] = [];

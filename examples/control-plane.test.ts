@@ -69,7 +69,7 @@ test('three regions of server.js share a flag and deploy in each other, with TLS
 }, 240_000);
 
 test('the flags outlast a lost leader, a cut, a restored hub and an emptied one', async () => {
-  const world = new World({ seed: Number(process.env['SEED'] ?? 1), defaults: '0.9' });
+  const world = new World({ seed: Number(process.env['SEED'] ?? 1) });
   const HUB = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
   const [EAST, WEST, NORTH, GUEST] = ['10.0.1.1', '10.0.2.1', '10.0.3.1', '10.0.4.1'];
   const sites = new Map<string, Site>();
@@ -171,7 +171,7 @@ test('the flags outlast a lost leader, a cut, a restored hub and an emptied one'
 }, 240_000);
 
 test('a site adds a machine one server at a time, and no copy differs', async () => {
-  const world = new World({ seed: 1, defaults: '0.10', tracesNetwork: false });
+  const world = new World({ seed: 1, tracesNetwork: false });
   onTestFinished(() => world.close());
   const HOSTS = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
   const sites = new Map<string, Site>();

@@ -265,6 +265,13 @@ describe('options', () => {
     );
   });
 
+  test('useTls: true is refused if the pool has no certificates', async () => {
+    const { pool, listener } = await servers.start(dc1);
+    expect(() => createAreaTransport({ area: dc1, pool, listener, useTls: true })).toThrow(
+      'useTls is true, but the pool has no certificates',
+    );
+  });
+
   test('an area of a datacenter with itself is refused', async () => {
     const { pool, listener } = await servers.start(dc1);
     const area = { datacenter: 'dc1', peerDatacenter: 'dc1' };

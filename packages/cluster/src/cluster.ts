@@ -60,7 +60,8 @@ export interface ClusterOptions {
    * With `'typed'`, requests, messages, commands and answers keep `Buffer`, `Uint8Array`, `Date`, `Map`,
    * `Set`, `BigInt`, `undefined` and all numbers. Other classes are refused, and so are these values
    * while a member lacks the option. Default: JSON, with a warning for each kind of value that it
-   * changes; `'json'` has no warnings.
+   * changes. A request with a `Map`, a `Set` or a promise then fails, and such a part of an answer throws
+   * when it is used. `'json'` has no warnings, and lets those parts of calls and answers arrive as `{}`.
    */
   readonly codec?: 'typed' | 'json' | undefined;
   /**

@@ -3,7 +3,6 @@ import { type ConnectionOptions, connect } from 'node:tls';
 import { ManualClock } from '@konsul/runtime/testing/internal';
 import { expect, test } from 'vitest';
 import { createAuthority, selfSigned } from '../../../test/support/certificate-authority.js';
-import { expectWarning } from '../../../test/support/warnings.js';
 import {
   Call,
   callOnce,
@@ -159,10 +158,11 @@ test.each(['connect/intentions/match', 'agent/connect/authorize'])(
     const call = new Call(port);
     expect(await call.ask('1')).toBe('db:1');
     mesh.agent.forbidden.set(path, 'ACL not found');
-    if (path === 'connect/intentions/match') expectWarning(`${path} is outdated`);
     mesh.agent.setIntentions(() => true);
     await once(call.socket, 'end');
     expect(await callOnce(port)).toBe('ended');
+    if (path === 'connect/intentions/match')
+      expect(String(mesh.warnings)).toContain(`outdated path=${path}`);
     mesh.agent.forbidden.clear();
     await expect.poll(() => callOnce(port)).toBe('db:hello');
   },

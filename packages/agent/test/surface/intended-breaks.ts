@@ -41,6 +41,9 @@ const REMOVED = [
 
 export const EXPORT_BREAKS: readonly string[] = [
   ...REMOVED.map((name) => `${name} is removed`),
+  // No default suits all programs.
+  '@konsul/cluster/keyv.keyvStore() needs more arguments',
+  '@konsul/cluster/rate-limit.rateLimitStore() needs more arguments',
   // Unset differs from `false`: writes are then durable while automatic failover is in effect.
   'AgentSettings.globalData.durableWrites was boolean, and is boolean | undefined',
   'AgentSettings.globalData.primaryExecutes was "auto" | "on" | "off", and is "auto" | "on"',

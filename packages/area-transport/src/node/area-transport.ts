@@ -42,9 +42,9 @@ export interface AreaTransportOptions extends AreaTransportTuning {
   /** The address at which servers of the other datacenter reach us. Default the listener's own address. */
   readonly localEndpoint?: Endpoint;
   /**
-   * Whether the area uses TLS, if the pool has certificates: true dials with TLS and refuses peers without
-   * it; false uses TLS only with peers that ask for it. A function is asked each time, so the setting can
-   * change while the area runs. Default true.
+   * Whether the area uses TLS: true dials with TLS and refuses peers without it; false uses TLS only with
+   * peers that ask for it. A function is asked each time if the pool has certificates, so the setting can
+   * change while the area runs. Default: whether the pool has certificates.
    */
   readonly useTls?: boolean | (() => boolean);
   /**
@@ -111,6 +111,10 @@ export function createAreaTransport(
 ): SwimTransport & AsyncDisposable {
   checkOptions<LocalAreaTransportOptions>(options, RULES, refuseOption);
   const { listener, pool, useTls = true } = options;
+  if (options.useTls === true && pool.usesTls !== true)
+    refuseOption(
+      'useTls is true, but the pool has no certificates; give the pool tls, or leave useTls out',
+    );
   const usesTls = typeof useTls === 'function' ? useTls : (): boolean => useTls;
   const datacenters = datacentersOf(options);
   const [datacenter, peerDatacenter] = datacenters;
