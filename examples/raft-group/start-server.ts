@@ -63,7 +63,6 @@ export async function startServer<Result>(
       directory: `${directory}/snapshots`,
     }),
     transport: createStreamRaftTransport({ ...owner, streams, address, clock, logger }),
-    config: { backoffLimitMs: 10_000 },
     clock,
     rng,
     logger,

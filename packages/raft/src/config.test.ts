@@ -10,6 +10,13 @@ describe('settings', () => {
     expect(resolveConfig({ laggingEntriesMax, laggingBytesMax: 9 }).laggingBytesMax).toBe(9);
   });
 
+  it('let the timeouts back off, unless the program has lease reads or fixes them', () => {
+    expect(resolveConfig().backoffLimitMs).toBe(10_000);
+    expect(resolveConfig({ leaseClockRatioMax: 0 }).backoffLimitMs).toBe(10_000);
+    expect(resolveConfig({ leaseClockRatioMax: 1.1 }).backoffLimitMs).toBe(0);
+    expect(resolveConfig({ backoffLimitMs: 0 }).backoffLimitMs).toBe(0);
+  });
+
   it('have defaults that pass their own checks', () => {
     expect(resolveConfig()).toEqual(defaultConfig);
     expect(resolveConfig({})).toEqual(defaultConfig);

@@ -6,8 +6,8 @@ import { refuseOption } from './errors.js';
 export interface RaftConfig extends RaftCoreConfig {
   /**
    * Multiplies the defaults of the heartbeat interval and of the timeouts for elections, quorum,
-   * storage, transfers and reads. 1 suits a LAN, and 5 and more a WAN. Slow or overloaded machines
-   * need `backoffLimitMs`, or else 2 to 5. Default 1; 0.01 to 1,000.
+   * storage, transfers and reads. 1 suits a LAN, and 5 and more a WAN. With fixed timeouts (see
+   * `backoffLimitMs`), slow or overloaded machines need 2 to 5. Default 1; 0.01 to 1,000.
    */
   readonly timeMultiplier: number;
   /**
@@ -168,6 +168,7 @@ const bounds: { readonly [Key in keyof RaftConfig]-?: readonly [min: number, max
 /** Defaults for a LAN of healthy machines. */
 export const defaultConfig: RaftConfig = {
   ...defaultCoreConfig,
+  backoffLimitMs: 10_000,
   timeMultiplier: 1,
   snapshotThresholdEntries: 8_192,
   snapshotSizeFactor: 4,
@@ -228,10 +229,17 @@ function checkOptionalTimers(config: RaftConfig): void {
   }
 }
 
-/** A program that bounds the log for a lagging follower in entries alone gets no bound in bytes. */
-export function impliedBy(given: RaftConfigOptions): { readonly laggingBytesMax?: number } {
-  if (given.laggingEntriesMax === undefined || given.laggingBytesMax !== undefined) return {};
-  return { laggingBytesMax: bounds.laggingBytesMax[1] };
+/**
+ * The defaults that depend on other settings. A program that bounds the log for a lagging follower in
+ * entries alone gets no bound in bytes, and one with lease reads gets fixed timeouts.
+ */
+export function impliedBy(given: RaftConfigOptions): RaftConfigOptions {
+  const { laggingEntriesMax, laggingBytesMax, leaseClockRatioMax = 0, backoffLimitMs } = given;
+  const isBoundInEntries = laggingEntriesMax !== undefined && laggingBytesMax === undefined;
+  return {
+    ...(isBoundInEntries && { laggingBytesMax: bounds.laggingBytesMax[1] }),
+    ...(leaseClockRatioMax > 0 && backoffLimitMs === undefined && { backoffLimitMs: 0 }),
+  };
 }
 
 function refuse(key: string, value: number, wanted: string): never {

@@ -34,7 +34,7 @@ export type RaftEvents = {
   'quiet-changed': [change: Details<'quiet-changed'>];
   /** This node's timeouts have risen or fallen; see `backoffLimitMs`. */
   'timeouts-changed': [change: Details<'timeouts-changed'>];
-  /** With `backoffLimitMs`: a write to the log took over half of `electionTimeoutMaxMs`. */
+  /** A write to the log took over half of `electionTimeoutMaxMs`. Not emitted with fixed timeouts. */
   'slow-write': [write: Details<'slow-write'>];
   /** `isInDoubt` of this leader's status has changed, and its role has not. */
   'doubt-changed': [change: Details<'doubt-changed'>];

@@ -154,11 +154,11 @@ export interface RaftCoreConfig {
    */
   readonly disconnectTimeoutMs?: number;
   /**
-   * Lets the timeouts for elections, quorum, storage, transfers and reads grow up to this limit; 10,000
-   * suits most groups. They double after a failed election or a slow disk write, and halve after two
+   * Lets the timeouts for elections, quorum, storage, transfers and reads grow up to this limit; 0
+   * keeps them fixed. They double after a failed election or a slow disk write, and halve after two
    * calm minutes. A silent leader raises them only to a fifth of the limit. A longer configured timeout
-   * stays. A leader can then be in doubt: see `isInDoubt` of the status. Not with `leaseClockRatioMax`.
-   * Default: the timeouts are fixed.
+   * stays. A leader can then be in doubt: see `isInDoubt` of the status. With `leaseClockRatioMax` it must
+   * be 0, which is then the default, as it is in `defaultCoreConfig`. Default 10,000; 0 to 3,600,000.
    */
   readonly backoffLimitMs?: number;
   /**

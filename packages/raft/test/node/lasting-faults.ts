@@ -106,7 +106,6 @@ function raftWith(watcher: Watcher): Product {
   return async ({ seed, serverCount, onLog }) => {
     const group = new StreamGroup({
       seed,
-      config: { backoffLimitMs: 10_000 },
       onLine: (id, line) => onLog?.(world.clock.nowMs(), id, JSON.stringify(line)),
     });
     const { world }: StreamGroup = group;

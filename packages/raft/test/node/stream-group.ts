@@ -20,6 +20,8 @@ export interface Line extends LogFields {
 export interface StreamGroupOptions {
   readonly seed?: number;
   readonly config?: RaftConfigOptions;
+  /** The duration of each sync of a disk. Default: that of the world. */
+  readonly syncMs?: number;
   readonly onLine?: (id: string, line: Line) => void;
 }
 
@@ -38,7 +40,12 @@ export class StreamGroup {
   readonly #lines = new Map<string, Line[]>();
 
   constructor(options: StreamGroupOptions = {}) {
-    this.world = new World({ seed: options.seed ?? 1, tracesNetwork: false });
+    const { seed = 1, syncMs } = options;
+    this.world = new World({
+      seed,
+      tracesNetwork: false,
+      ...(syncMs !== undefined && { disk: { syncLatency: { type: 'fixed', ms: syncMs } } }),
+    });
     this.#options = options;
   }
 
