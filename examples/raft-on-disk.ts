@@ -9,13 +9,20 @@ import {
   createStreamRaftTransport,
   createWalLogStore,
   isRaftError,
+  loadServerId,
   type Raft,
 } from '@konsul/raft';
 import { createTcpTransport } from '@konsul/runtime';
 
+interface Place {
+  readonly id: string;
+  readonly address: string;
+  readonly directory: string;
+  readonly port: number;
+}
+
 /** A server with its log and snapshots in a directory, connected by TCP. Its state is a list. */
-function createServer(id: string, directory: string, port: number): Raft<number> {
-  const address = `127.0.0.1:${port}`;
+function createServer({ id, address, directory, port }: Place): Raft<number> {
   const clusterId = 'example';
   let commands: string[] = [];
   return createRaft<number>({
@@ -53,9 +60,15 @@ async function freePort(): Promise<number> {
 }
 
 const root = await mkdtemp(join(tmpdir(), 'raft-on-disk-'));
-const ports = new Map<string, number>();
-for (const id of ['a', 'b', 'c']) ports.set(id, await freePort());
-const voters = [...ports].map(([id, port]) => ({ id, address: `127.0.0.1:${port}` }));
+const places: Place[] = [];
+for (const name of ['a', 'b', 'c']) {
+  const directory = join(root, name);
+  const port = await freePort();
+  // The id lies beside the log, so a server that has lost its disk returns as a new one.
+  const id = await loadServerId({ directory });
+  places.push({ id, address: `127.0.0.1:${port}`, directory, port });
+}
+const voters = places.map(({ id, address }) => ({ id, address }));
 
 /**
  * The leader may change at any time. A command refused for that reason had no effect: repeat it.
@@ -78,7 +91,7 @@ async function withGroup(
   start: 'first' | 'later',
   use: (servers: readonly Raft<number>[]) => Promise<void>,
 ): Promise<void> {
-  const servers = [...ports].map(([id, port]) => createServer(id, join(root, id), port));
+  const servers = places.map(createServer);
   try {
     await Promise.all(servers.map((server) => server.start()));
     // An empty log is no sign of a first start, since a disk may have been lost. A program that

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import {
   createWalLogStore,
   type Entry,
+  type KnownLogs,
   type LogBatch,
   type LogRange,
   type LogState,
@@ -37,6 +38,10 @@ class SealedLogStore implements LogStore {
 
   async read(range: LogRange): Promise<readonly Entry[]> {
     return (await this.#inner.read(range)).map((entry) => this.#unsealed(entry));
+  }
+
+  async saveKnownLogs(logs: KnownLogs): Promise<void> {
+    await this.#inner.saveKnownLogs?.(logs);
   }
 
   compact(throughIndex: number): Promise<void> {

@@ -9,6 +9,7 @@ import {
   createRaft,
   createSessionClient,
   createWalLogStore,
+  loadServerId,
   type SessionChanges,
   type SessionRecord,
   type SessionStore,
@@ -61,7 +62,7 @@ class Jobs implements StateMachine<number>, SessionStore {
 }
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-state-on-disk-'));
-const own = { id: 'a', address: 'a.example:8300' };
+const own = { id: await loadServerId({ directory }), address: 'a.example:8300' };
 
 function createServer() {
   const jobs = new Jobs(join(directory, 'jobs.json'));

@@ -26,6 +26,8 @@ export type RaftEvents = {
   'promotion-failed': [failure: Details<'promotion-failed'>];
   /** A follower lost entries it had acknowledged: its disk cannot be trusted. */
   'peer-regressed': [regression: Details<'peer-regressed'>];
+  /** This node has made sure that a peer's lost log is not needed, and lets the peer count again. */
+  'peer-accepted': [acceptance: Details<'peer-accepted'>];
   /** A follower needs more of the log than the leader keeps for it, so it needs a new snapshot. */
   'peer-left-behind': [lag: Details<'peer-left-behind'>];
   /** A follower that was left behind has caught up. */
@@ -56,6 +58,7 @@ export const RAFT_EVENT_NAMES: EventNames<RaftEvents> = {
   'peer-state-changed': true,
   'promotion-failed': true,
   'peer-regressed': true,
+  'peer-accepted': true,
   'peer-left-behind': true,
   'peer-caught-up': true,
   'quiet-changed': true,

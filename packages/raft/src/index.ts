@@ -35,6 +35,7 @@ export type {
 } from './node/raft.js';
 export type {
   IncomingSnapshot,
+  LogIdentity,
   RaftTransport,
   RaftTransportHandlers,
   SendSnapshotOptions,
@@ -71,6 +72,7 @@ export { createFileSnapshotStore } from './storage/file-snapshot-store.js';
 export { createMemoryLogStore } from './storage/memory-log-store.js';
 export { createMemorySnapshotStore } from './storage/memory-snapshot-store.js';
 export type {
+  KnownLogs,
   LogBatch,
   LogPosition,
   LogRange,

@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import type * as api from '@konsul/client/api';
+import { describe, expect, test } from 'vitest';
 import { simulateFederation } from '../../src/testing/index.js';
+import { inFederation, type Scenario } from '../federation/simulated-calls.js';
 import { hostAt } from '../support/agent-commands.js';
+import { cure } from './operator.js';
 import { startEmpty } from './rebuild.js';
 
 const page = readFileSync(new URL('../../../../docs/guides/disasters.md', import.meta.url), 'utf8');
@@ -63,4 +66,88 @@ test('with ACLs, new servers that have started too early need a restart', async 
     await sleep(20_000);
     expect(await leader()).not.toBe('');
   });
+});
+
+describe('servers with fixed node ids that lose their disks', () => {
+  const SERVERS = ['dc1-server1', 'dc1-server2', 'dc1-server3'];
+
+  function withServers(
+    play: (scenario: Scenario, lines: string[]) => Promise<void>,
+  ): Promise<void> {
+    const lines: string[] = [];
+    return inFederation(
+      {
+        datacenters: ['dc1'],
+        serverCount: 3,
+        config: ({ name }) => `node_id = "11111111-2222-4333-8444-55555555555${name.at(-1)}"`,
+        onLog: (_, line) => void lines.push(line),
+      },
+      async (scenario) => {
+        await scenario.federation.agent('dc1').request('PUT', '/v1/kv/kept', { body: 'yes' });
+        await scenario.federation.sleep(3000);
+        await play(scenario, lines);
+      },
+    );
+  }
+
+  function empty({ federation: { world } }: Scenario, names: readonly string[]): void {
+    for (const name of names) world.loseDisk(name);
+    for (const name of names) world.restart(name);
+  }
+
+  /** Expects that any two servers have the key, and elect a leader. */
+  async function expectSpare({ federation, until }: Scenario): Promise<void> {
+    for (const [at, name] of SERVERS.entries()) {
+      await federation.sleep(30_000);
+      federation.world.crash(name);
+      const other = federation.agent(SERVERS.at(at - 1) ?? '');
+      await until(
+        async () => (await other.request('GET', '/v1/kv/kept?consistent')).status === 200,
+      );
+      federation.world.restart(name);
+    }
+  }
+
+  test('are filled again one by one', () =>
+    withServers(async (scenario, lines) => {
+      for (const name of SERVERS) {
+        empty(scenario, [name]);
+        await scenario.federation.sleep(20_000);
+      }
+      await expectSpare(scenario);
+      expect(lines.join()).toContain('has returned without its log');
+      expect(lines.join()).not.toContain('voters-emptied');
+    }));
+
+  test('are named by explain and the log if they are the majority, and are recovered', () =>
+    withServers(async (scenario, lines) => {
+      const [at = '', ...emptied] = SERVERS;
+      empty(scenario, emptied);
+      const before = async (): Promise<void> => {
+        await scenario.federation.sleep(60_000);
+        const answer = await scenario.federation
+          .agent(at)
+          .request('GET', '/v1/internal/explain/dc1');
+        expect(answer.json<api.Explanation>().Causes[0]?.Evidence).toEqual(
+          emptied.map((name) => `${name} has lost its Raft log`),
+        );
+        expect(lines.find((line) => line.includes('voters-emptied'))).toMatch(
+          /10\.1\.0\.2.*10\.1\.0\.3.*konsul cluster recover/,
+        );
+      };
+      const steps = [{ command: 'konsul cluster recover', at, more: ['-yes'], before }];
+      await cure(scenario, { cause: 'voters-emptied', at, name: 'dc1', steps });
+      await expectSpare(scenario);
+    }));
+
+  test('take a backup if all are lost', () =>
+    withServers(async (scenario) => {
+      const { agent, sleep } = scenario.federation;
+      const { bytes } = await agent('dc1').request('GET', '/v1/snapshot');
+      empty(scenario, SERVERS);
+      await sleep(30_000);
+      const restored = await agent('dc1').request('PUT', '/v1/snapshot?recover', { body: bytes });
+      expect(restored.status, restored.text).toBe(200);
+      await expectSpare(scenario);
+    }));
 });

@@ -12,12 +12,14 @@ import {
 /**
  * Whether this server may ask for votes: it is a voter in the current configuration, or would be
  * one again if the latest, uncommitted configuration were rolled back. It may not while it leads,
- * while its disk is stalled, or while it installs a snapshot.
+ * while its disk is stalled, while it installs a snapshot, or as the only voter of an outdated
+ * configuration.
  *
  * Source: dissertation, section 4.2.2.
  */
 export function mayCampaign(state: RaftState): boolean {
   if (state.role.type === 'leader' || state.isStorageStalled) return false;
+  if (state.isOnlyVoterOfPast) return false;
   if (state.incoming !== undefined && state.incoming.stage !== 'receiving') return false;
   if (state.isSelfVoter) return true;
   const { index } = state.configurations.latest;

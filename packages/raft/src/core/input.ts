@@ -168,6 +168,24 @@ export interface CommitInput {
   readonly commitIndex: number;
 }
 
+/**
+ * A peer has another log than the one that this server knew, so it has lost its disk. It counts for no
+ * quorum until the notification `peer-accepted`, or the input `peer-trusted`. Give this input before the
+ * first message of the new log, and again after a restart.
+ */
+export interface PeerEmptiedInput {
+  readonly type: 'peer-emptied';
+  readonly peer: string;
+  /** Identifies the new log; `peer-accepted` repeats it. */
+  readonly logId: string;
+}
+
+/** An emptied peer counts again: a read has succeeded on its new log, or it has its old one back. */
+export interface PeerTrustedInput {
+  readonly type: 'peer-trusted';
+  readonly peer: string;
+}
+
 /** Replaces the settings from now on. */
 export interface ConfigureInput {
   readonly type: 'configure';
@@ -195,6 +213,8 @@ export type RaftInput =
   | SnapshotInstalledInput
   | SnapshotSentInput
   | PeerUnreachableInput
+  | PeerEmptiedInput
+  | PeerTrustedInput
   | WakeInput
   | CommitInput
   | ConfigureInput;

@@ -1,8 +1,8 @@
-/** A server of a group: an identifier that is never reused, and its present address. */
+/** A server of a group: its identifier and its present address. */
 export interface ServerAddress {
   /**
-   * Unique for the life of the group. A server that lost its data must return under a new
-   * identifier.
+   * Unique for the life of the group. A server that lost its data should return under a new
+   * identifier, since only peers that knew its old log can tell that it is gone.
    */
   readonly id: string;
   /**

@@ -35,6 +35,7 @@ export interface InboundConnectionOptions {
   readonly stallTimeoutMs: number;
   /** This node's address; it is sent to the peer in the answer to the peer's hello. */
   readonly address: string;
+  readonly ownLog: () => Hello['log'];
   /** The peer has sent its identifier, address and protocol. */
   readonly onHello: (hello: Hello) => void;
   readonly onMessage: (message: RaftMessage, group: number) => void;
@@ -104,6 +105,11 @@ export class InboundConnection {
     return this.#hello?.from;
   }
 
+  /** The log that the peer has named in its hello. */
+  get peerLog(): Hello['log'] {
+    return this.#hello?.log;
+  }
+
   close(): void {
     this.#options.stream.destroy();
   }
@@ -163,14 +169,16 @@ export class InboundConnection {
   }
 
   /**
-   * Answers a hello with this node's protocol. This node writes nothing but such answers and
+   * Answers a hello with this node's protocol and log. This node writes nothing but such answers and
    * refusals on the connection.
    */
   #answer({ from, group }: Hello): void {
-    const { stream, clock, clusterId, nodeId, address } = this.#options;
+    const { stream, clock, clusterId, nodeId, address, ownLog } = this.#options;
     const said = { kind: 'messages', clusterId, group, from: nodeId, address, to: from } as const;
     const writer = new ByteWriter(256);
-    writeFrame(writer, () => encodeHello(writer, { ...said, protocol: ownProtocol }));
+    writeFrame(writer, () =>
+      encodeHello(writer, { ...said, protocol: ownProtocol, log: ownLog() }),
+    );
     stream.write(labelled(writer.detach(1), 'receipt', 'heartbeat'));
     this.#answeredAtMs = clock.nowMs();
   }

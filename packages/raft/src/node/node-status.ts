@@ -38,6 +38,7 @@ export function nodeStatusOf(status: RaftStatus, facts: DriverFacts): RaftNodeSt
     electionTimeoutMs: status.electionTimeoutMs,
     isQuiet: isRunning && status.isQuiet === true,
     awakeMs: quietUntilMs === undefined ? undefined : Math.max(0, nowMs - quietUntilMs),
+    emptiedVoters: status.emptiedVoters ?? [],
     peers: (role === 'leader' ? status.peers : []).map((peer) => ({
       id: peer.id,
       state: peer.state,

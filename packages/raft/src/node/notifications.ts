@@ -29,6 +29,9 @@ export function emitNotification(
     case 'peer-regressed':
       events.emit('peer-regressed', notification);
       return;
+    case 'peer-accepted':
+      events.emit('peer-accepted', notification);
+      return;
     case 'peer-left-behind':
       events.emit('peer-left-behind', notification);
       return;

@@ -23,6 +23,7 @@ import type { LinkFault } from './transport-log.js';
 
 export interface PeerLinkOptions {
   readonly hello: Hello;
+  readonly ownLog: () => Hello['log'];
   /** The peer's present address; undefined while it is nowhere. */
   readonly locate: () => string | undefined;
   readonly portDefault: number;
@@ -246,7 +247,8 @@ export class PeerLink {
       close: (error) => this.#onLost(attempt, attempt.reason, error),
     });
     const greeting = new ByteWriter(256);
-    writeFrame(greeting, () => encodeHello(greeting, this.#options.hello));
+    const { hello, ownLog } = this.#options;
+    writeFrame(greeting, () => encodeHello(greeting, { ...hello, log: ownLog() }));
     stream.write(labelled(greeting.detach(), 'hello', 'handshake'));
     this.flush();
   }

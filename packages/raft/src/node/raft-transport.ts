@@ -15,6 +15,14 @@ export interface IncomingSnapshot {
   cancel(): void;
 }
 
+/** A server's log, as the server describes it to its peers. */
+export interface LogIdentity {
+  /** The `logId` of its store. */
+  readonly id: string;
+  /** Whether it holds all that an earlier log of this server helped to commit. */
+  readonly hasCaughtUp: boolean;
+}
+
 /** The callbacks of the node that a transport serves. None is called after `close`. */
 export interface RaftTransportHandlers {
   /** A message for this node has arrived. */
@@ -22,6 +30,13 @@ export interface RaftTransportHandlers {
   readonly snapshot: (incoming: IncomingSnapshot) => void;
   /** Messages to a peer were dropped, or its connection was lost. */
   readonly unreachable: (peer: string) => void;
+  /** For a transport with `greet`: this node's log, to be named to its peers. The answer can change. */
+  readonly ownLog?: () => LogIdentity | undefined;
+  /**
+   * For a transport with `greet`: a peer has named its log, or that it has none to name. Call it before
+   * each message that comes from another log than the one reported last.
+   */
+  readonly peerLog?: (peer: string, log: LogIdentity | undefined) => void;
 }
 
 export interface SendSnapshotOptions {
@@ -87,6 +102,11 @@ export interface RaftTransport {
    * that. It is called for each refused message.
    */
   refuseLeader?(peer: string): void;
+  /**
+   * Tries once to exchange `ownLog` with a peer, without a message. With a transport that lacks this method,
+   * a server that has lost its disk is not recognised, and must return under a new id.
+   */
+  greet?(peer: string): void;
   /** Stops; resolves when no handler will be called any more. */
   close(): Promise<void>;
 }

@@ -117,6 +117,9 @@ export async function recoverCluster(options: RecoverClusterOptions): Promise<Cl
     const snapshot = await soundSnapshot(log, snapshotStore);
     const recovery = examine({ ...options, configuration }, log, snapshot);
     if (options.isDryRun === true) return recovery;
+    // The operator accepts the losses, so voters of the new configuration may have empty logs.
+    const ownLogs = Object.entries(log.knownLogs ?? {}).filter(([server]) => server === id);
+    await logStore.saveKnownLogs?.(Object.fromEntries(ownLogs));
     const skipped = randomBelow(options.rng ?? createSystemRng(), termSkipMax);
     const term = Math.max(log.hardState.term, recovery.lastTerm) + 1 + skipped;
     const index = log.lastIndex + 1;

@@ -26,7 +26,7 @@ export interface RecoverNodeOptions {
  */
 export async function recoverNode(options: RecoverNodeOptions): Promise<RecoveredState> {
   const { log, logger } = options;
-  const { repair, logId, ...recovered } = log;
+  const { repair, logId, knownLogs, ...recovered } = log;
   if (repair !== undefined)
     logger.warn('the end of the log was torn and has been cut', { ...repair });
   const snapshots = await ownSnapshots(log, options.snapshotStore);

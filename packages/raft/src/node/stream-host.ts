@@ -13,6 +13,7 @@ import { RaftError } from '../errors.js';
 import type { SnapshotReader } from '../storage/raft-storage.js';
 import { ownProtocol } from '../wire/capability.js';
 import type { ConnectionKind, Hello } from '../wire/hello-codec.js';
+import { Greetings } from './greetings.js';
 import { InboundConnection, type InboundRejection } from './inbound-connection.js';
 import { PeerLanes } from './peer-lanes.js';
 import type {
@@ -73,14 +74,19 @@ export class StreamRaftHost {
    */
   readonly #learned = new Map<string, string>();
   readonly #inbound = new Set<InboundConnection>();
-  /** The peers that have sent a hello, or answered one. */
-  readonly #greeted = new Set<string>();
+  /** The peers that have sent a hello, or answered one, and the id of the log that each has named last. */
+  readonly #greeted = new Map<string, string | undefined>();
+  readonly #greetings: Greetings;
   #listening: Promise<unknown> | undefined;
 
   constructor(settings: StreamHostSettings, isShared: boolean) {
     this.#settings = settings;
     this.#isShared = isShared;
     this.#log = new TransportLog(settings);
+    this.#greetings = new Greetings({
+      ...settings,
+      onAnswer: ({ from, log }) => this.#meet(from, log),
+    });
   }
 
   transport(group: number): RaftTransport & AsyncDisposable {
@@ -128,7 +134,27 @@ export class StreamRaftHost {
     for (const connection of this.#inbound) if (connection.peer === peer) connection.refuseLeader();
   }
 
+  greet(peer: string, group: number): void {
+    if (this.#soleHandlers === undefined) return;
+    const endpoint = parseEndpoint(this.#locate(peer) ?? '', this.#settings.portDefault);
+    if (endpoint !== undefined)
+      this.#greetings.send(this.#hello('messages', peer, group), endpoint);
+  }
+
+  /** A hello names one log, so connections that groups share name none. */
+  get #soleHandlers(): RaftTransportHandlers | undefined {
+    return this.#isShared ? undefined : this.#groups.values().next().value?.handlers;
+  }
+
+  readonly #ownLog = (): Hello['log'] => this.#soleHandlers?.ownLog?.();
+
+  #meet(peer: string, log: Hello['log']): void {
+    this.#greeted.set(peer, log?.id);
+    this.#soleHandlers?.peerLog?.(peer, log);
+  }
+
   async close(): Promise<void> {
+    this.#greetings.close();
     // Remove the handlers, so that members which still send get no more callbacks.
     for (const port of this.#groups.values()) port.handlers = undefined;
     this.#groups.clear();
@@ -173,18 +199,22 @@ export class StreamRaftHost {
   }
 
   #accept(stream: ByteStream): void {
-    const connection = new InboundConnection({
+    const connection: InboundConnection = new InboundConnection({
       ...this.#settings,
       hasGroup: (group) => this.#groups.get(group)?.handlers !== undefined,
       isShared: this.#isShared,
       stream,
+      ownLog: this.#ownLog,
       onHello: (hello) => {
         this.#log.callerAccepted(stream.remote, hello);
         this.#learned.set(hello.from, hello.address);
-        this.#greeted.add(hello.from);
+        this.#meet(hello.from, hello.log);
         this.#align(hello.from, hello.group);
       },
       onMessage: (message, group) => {
+        // A late hello of the peer's former machine must not speak for this connection.
+        const { peerLog } = connection;
+        if (peerLog?.id !== this.#greeted.get(message.from)) this.#meet(message.from, peerLog);
         this.#log.heard(message);
         this.#links.get(message.from)?.heard(message);
         this.#groups.get(group)?.handlers?.message(message);
@@ -226,6 +256,7 @@ export class StreamRaftHost {
     return new PeerLanes({
       ...this.#settings,
       hello: this.#hello('messages', peer, group),
+      ownLog: this.#ownLog,
       address,
       locate: () => this.#locate(peer),
       isMember: () => [...this.#groups.values()].some(({ addresses }) => addresses.has(peer)),
@@ -234,7 +265,7 @@ export class StreamRaftHost {
       onUnreachable: () => {
         for (const port of this.#groups.values()) this.#reportUnreachable(port, peer);
       },
-      onAnswer: (answer) => this.#greeted.add(answer.from),
+      onAnswer: (answer) => this.#meet(answer.from, answer.log),
       hasGreeted: () => this.#greeted.has(peer),
     });
   }
@@ -283,6 +314,7 @@ export class StreamRaftHost {
 
   #hello(kind: ConnectionKind, to: string, group: number): Hello {
     const { nodeId, address, clusterId } = this.#settings;
-    return { kind, clusterId, group, from: nodeId, address, to, protocol: ownProtocol };
+    const log = this.#ownLog();
+    return { kind, clusterId, group, from: nodeId, address, to, protocol: ownProtocol, log };
   }
 }

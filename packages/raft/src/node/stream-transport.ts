@@ -130,6 +130,7 @@ export function createStreamRaftTransport(
     sendSnapshot: (offer, open, limits) => transport.sendSnapshot(offer, open, limits),
     peerAddress: (peer) => host.peerAddress(peer),
     refuseLeader: (peer) => host.refuseLeader(peer),
+    greet: (peer) => host.greet(peer, group),
     close: () => host.close(),
   });
 }
@@ -153,7 +154,8 @@ export interface RaftTransportHost {
 /**
  * Creates a host that carries many Raft groups over shared streams. Two servers use two connections
  * in each direction for all groups that they share: one for entries and one for other messages.
- * Each snapshot gets a further connection.
+ * Each snapshot gets a further connection. These transports do not recognise a server that has lost
+ * its disk, so take the id from `loadServerId`.
  *
  * @throws RaftError INVALID_CONFIG naming the option, its value and its bound.
  */

@@ -15,6 +15,9 @@ export interface RepairReport {
   readonly keptAt: string;
 }
 
+/** The `logId` of each server that this one trusts, by the server's id. */
+export type KnownLogs = Readonly<Record<string, string>>;
+
 /** The recovered state of the log, which a node needs before it can take part in its group. */
 export interface LogState
   extends Pick<
@@ -26,9 +29,11 @@ export interface LogState
   /**
    * Identifies this log: chosen at random when the log was empty, and durable from then on.
    * Snapshots record it, so that those of an earlier log are recognised. Stores without such an
-   * identifier leave it out.
+   * identifier leave it out. Peers recognise by it that this server has lost its disk.
    */
   readonly logId?: string;
+  /** The argument of the last `saveKnownLogs`. */
+  readonly knownLogs?: KnownLogs;
 }
 
 /** One unit of writing: either all of it survives a crash, or nothing. */
@@ -99,6 +104,11 @@ export interface LogStore {
    * entry is damaged.
    */
   read(range: LogRange): Promise<readonly Entry[]>;
+  /**
+   * Replaces `knownLogs` durably; calls do not overlap. A failure is not final. Without this method, a
+   * server that restarts forgets the logs of its peers, and may then count one that has lost its disk.
+   */
+  saveKnownLogs?(logs: KnownLogs): Promise<void>;
   /** Removes entries up to and including `throughIndex`, which a durable snapshot covers. */
   compact(throughIndex: number): Promise<void>;
   /**

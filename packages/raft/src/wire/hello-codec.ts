@@ -22,6 +22,8 @@ export interface Hello {
    */
   readonly to: string;
   readonly protocol: PeerProtocol;
+  /** The sender's log. Release 0.10 names none, and skips these bytes. */
+  readonly log?: { readonly id: string; readonly hasCaughtUp: boolean } | undefined;
 }
 
 /** The largest hello. */
@@ -33,7 +35,8 @@ const KINDS: readonly ConnectionKind[] = ['messages', 'snapshot'];
 
 /**
  * Layout: magic (4), version (1), kind (1), group (4), cluster, sender, its address, receiver
- * (text); then lowest and highest version of messages (1 each) and capabilities (4).
+ * (text); then lowest and highest version of messages (1 each) and capabilities (4); then, if there is
+ * one, the id of the log (text) and whether it has caught up (1).
  */
 export function encodeHello(writer: ByteWriter, hello: Hello): void {
   writer.u32(MAGIC);
@@ -48,6 +51,9 @@ export function encodeHello(writer: ByteWriter, hello: Hello): void {
   writer.u8(protocol.versionMin);
   writer.u8(protocol.versionMax);
   writer.u32(encodeCapabilities(protocol.capabilities));
+  if (hello.log === undefined) return;
+  writer.text16(hello.log.id);
+  writer.u8(Number(hello.log.hasCaughtUp));
 }
 
 /** @returns undefined when the bytes are not a hello of a version this code knows. */
@@ -62,7 +68,13 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
   const to = reader.text16();
   const protocol = readProtocol(reader);
   if (reader.failed || kind === undefined) return undefined;
-  return { kind, clusterId, group, from, address, to, protocol };
+  const log = readLog(reader);
+  return { kind, clusterId, group, from, address, to, protocol, ...(log && { log }) };
+}
+
+function readLog(reader: ByteReader): Hello['log'] {
+  const log = { id: reader.text16(), hasCaughtUp: reader.u8() === 1 };
+  return reader.failed || log.id === '' ? undefined : log;
 }
 
 function readProtocol(reader: ByteReader): PeerProtocol {

@@ -78,6 +78,7 @@ function describeNotification(effect: Extract<RaftEffect, { type: 'notify' }>): 
       return `* ${notification.peer} ${notification.state}`;
     case 'promotion-failed':
     case 'peer-regressed':
+    case 'peer-accepted':
     case 'peer-left-behind':
     case 'peer-caught-up':
       return `* ${notification.type} ${notification.peer}`;

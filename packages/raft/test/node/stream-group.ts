@@ -1,15 +1,12 @@
 import type { Clock, LogFields, Logger } from '@konsul/runtime';
 import { World } from '@konsul/simulation';
-import {
-  createFileSnapshotStore,
-  createRaft,
-  createStreamRaftTransport,
-  createWalLogStore,
-  type Raft,
-  type RaftConfigOptions,
-  type ServerAddress,
-  type StreamRaftTransportOptions,
+import type {
+  Raft,
+  RaftConfigOptions,
+  ServerAddress,
+  StreamRaftTransportOptions,
 } from '../../src/index.js';
+import * as present from '../../src/index.js';
 import { KeyValueMachine } from './key-value-machine.js';
 
 export interface Line extends LogFields {
@@ -17,11 +14,21 @@ export interface Line extends LogFields {
   readonly message: string;
 }
 
+/** The functions from which a server is made. */
+export type Library = Pick<
+  typeof present,
+  'createRaft' | 'createStreamRaftTransport' | 'createWalLogStore' | 'createFileSnapshotStore'
+>;
+
 export interface StreamGroupOptions {
   readonly seed?: number;
   readonly config?: RaftConfigOptions;
   /** The duration of each sync of a disk. Default: that of the world. */
   readonly syncMs?: number;
+  /** Asked at each start of a server. Default: the package as it is. */
+  readonly libraryOf?: (id: string) => Library;
+  /** Asked when a server with `voters` starts with an empty log. Default true. */
+  readonly mayBootstrap?: (id: string) => boolean;
   readonly onLine?: (id: string, line: Line) => void;
 }
 
@@ -66,6 +73,10 @@ export class StreamGroup {
     const address = voters.find((voter) => voter.id === id)?.address ?? id;
     this.world.dns.set(id, [id]);
     this.world.addNode(id, async ({ clock, rng, disk, stream }) => {
+      this.#servers.delete(id);
+      const { libraryOf = () => present, mayBootstrap = () => true } = this.#options;
+      const { createRaft, createStreamRaftTransport, createWalLogStore, createFileSnapshotStore } =
+        libraryOf(id);
       const owner = { clusterId: 'test', nodeId: id };
       const common = { address, clock, rng, logger };
       const machine = new KeyValueMachine();
@@ -85,7 +96,8 @@ export class StreamGroup {
       });
       await raft.start();
       this.#servers.set(id, { raft, machine, clock });
-      if (voters.length > 0 && raft.status().lastIndex === 0) await raft.bootstrap({ voters });
+      const isFounder = voters.length > 0 && raft.status().lastIndex === 0 && mayBootstrap(id);
+      if (isFounder) await raft.bootstrap({ voters });
     });
   }
 

@@ -44,7 +44,7 @@ export function onReadIndexRequest(state: RaftState, request: ReadIndexRequest):
   const leader = state.role;
   const isFull =
     leader.type === 'leader' && leader.waitingRemote.length >= state.config.pendingReadsMax;
-  if (leader.type !== 'leader' || isFull) {
+  if (leader.type !== 'leader' || isFull || state.emptiedPeers.has(request.from)) {
     answerRemote(state, { remote: [request] });
     return;
   }

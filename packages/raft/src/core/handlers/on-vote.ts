@@ -74,9 +74,11 @@ function mayVoteFor(state: RaftState, request: VoteRequest): boolean {
 
 /**
  * Whether the candidate's log is at least as up to date as ours. The terms of the last entries
- * decide; if they are equal, the lengths of the logs do.
+ * decide; if they are equal, the lengths of the logs do. An emptied candidate's log never is, since
+ * its own vote would stand for entries that it has lost.
  */
 function isUpToDate(state: RaftState, request: VoteRequest): boolean {
+  if (state.emptiedPeers.has(request.from)) return false;
   const { lastIndex, lastTerm } = state.log;
   if (request.lastTerm !== lastTerm) return request.lastTerm > lastTerm;
   return request.lastIndex >= lastIndex;

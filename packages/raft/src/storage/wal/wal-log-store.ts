@@ -16,9 +16,10 @@ import {
 import { isBytes, nameOf } from '../../bytes.js';
 import type { Entry, HardState } from '../../core/entry.js';
 import { isRaftError, RaftError, refuseOption } from '../../errors.js';
-import type { LogBatch, LogRange, LogState, LogStore } from '../raft-storage.js';
+import type { KnownLogs, LogBatch, LogRange, LogState, LogStore } from '../raft-storage.js';
 import { BatchEncoder, type FrameContent } from './batch-encoder.js';
 import { DiskSpace } from './disk-space.js';
+import { readKnownLogs, writeKnownLogs } from './known-logs-file.js';
 import { LogIndex } from './log-index.js';
 import { readEntries } from './read-entries.js';
 import { recoverLog, type WritePosition } from './recovery.js';
@@ -105,6 +106,7 @@ class WalLogStore implements LogStore {
   #prepared: Promise<Segment | undefined> | undefined;
   #tasks: Task[] = [];
   #pumping: Promise<void> | undefined;
+  #saving: Promise<unknown> | undefined;
   /**
    * A hard state in which only the commit index changed. It was accepted without a flush, and the
    * next frame includes it.
@@ -181,6 +183,13 @@ class WalLogStore implements LogStore {
     return readEntries(this.#index, this.#files, range);
   }
 
+  saveKnownLogs(logs: KnownLogs): Promise<void> {
+    if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
+    const saving = writeKnownLogs(this.#disk, this.#options.directory, logs);
+    this.#saving = saving.catch(() => undefined);
+    return saving;
+  }
+
   async close(): Promise<void> {
     this.#refusal ??= new RaftError('STORAGE_FAILED', `${this.#options.directory} is closed`);
     this.#space.close();
@@ -194,6 +203,7 @@ class WalLogStore implements LogStore {
       }
     } finally {
       await this.#prepared;
+      await this.#saving;
       await this.#release();
     }
   }
@@ -203,6 +213,7 @@ class WalLogStore implements LogStore {
     this.#active = active ?? (await this.#createFirst());
     this.#prepared = prepared && Promise.resolve(prepared);
     const index = this.#index;
+    const knownLogs = await readKnownLogs(this.#disk, this.#options.directory);
     return {
       hardState: index.hardState,
       baseIndex: index.base.index,
@@ -211,6 +222,7 @@ class WalLogStore implements LogStore {
       terms: [...index.terms],
       configurationEntries: [...index.configurations],
       ...(repair && { repair }),
+      ...(knownLogs && { knownLogs }),
       ...(this.#files.logId !== undefined && { logId: this.#files.logId }),
     };
   }

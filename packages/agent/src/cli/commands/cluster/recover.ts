@@ -13,7 +13,7 @@ const LOOK_INTERVAL_MS = 250;
 /** `cluster recover`. */
 export const clusterRecover: CliCommand = {
   usage: '[options]',
-  help: 'Recovers a datacenter that has permanently lost its quorum. The server at -http-addr becomes the only Raft voter, and so the leader. Writes that this server never received are lost. If several voters survive, run it only on the one with the highest last_log_index in "konsul info". The command is refused while there is a leader, or while a majority of the voters is alive. Afterwards, start new servers and join them to this one.',
+  help: 'Recovers a datacenter that has permanently lost its quorum. The server at -http-addr becomes the only Raft voter, and so the leader. Writes that this server never received are lost. If several voters survive, run it only on the one with the highest last_log_index in "konsul info". The command is refused while there is a leader, or while a majority of the voters is alive. A voter that has returned with an empty data directory counts as failed. Afterwards, start new servers and join them to this one.',
   flags: [
     ...clientFlags,
     ...booleanFlags({
@@ -59,13 +59,14 @@ function wordsOf(plan: api.RaftRecoveryPlan): readonly string[] {
   return [
     `This server becomes the only voter, with its Raft log up to index ${plan.LastIndex}. The agent restarts itself, which closes its connections.`,
     `These failed servers are removed from Raft: ${namesOf(plan.Lost)}.`,
+    'Those that run again with empty data directories then rejoin by themselves.',
     'Writes that they committed but this server never received are lost.',
     ...(uncertain === 0
       ? []
       : [
           `Log entries that may be uncommitted: ${uncertain}. The recovery commits them, even if their clients saw an error.`,
         ]),
-    'First make sure that the failed servers are stopped. If they still run behind a network partition, two clusters will accept writes (split brain).',
+    'First make sure that the failed servers are stopped, or have lost their data. If they still run behind a network partition, two clusters will accept writes (split brain).',
     ...(alive === ''
       ? []
       : [

@@ -26,6 +26,10 @@ const stateCauses = {
     text: 'has new servers that expect different numbers of servers, so none of them bootstraps the cluster',
     cure: 'Give all servers the same bootstrap_expect, and restart those that you have changed.',
   },
+  'voters-emptied': {
+    text: 'has voters that have returned without their data, and count as down until a leader has filled them',
+    cure: 'Start the stopped voters that still have their data directories. If a majority has permanently lost them, run this at a server that has its data: konsul cluster recover.',
+  },
   'no-leader': {
     text: 'has no leader, and accepts no writes',
     cure: 'Start servers until a majority of the voters runs. If they are permanently lost: konsul cluster recover.',

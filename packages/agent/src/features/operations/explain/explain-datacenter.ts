@@ -125,7 +125,7 @@ function voterCountOf(answering: readonly ServerFinding[]): number {
   return Math.max(...answering.map(({ condition }) => condition?.voterCount ?? 0));
 }
 
-/** The causes that keep a datacenter without a leader, however many further servers are started. */
+/** The causes that keep a datacenter without a leader, however many new servers are started. */
 function obstaclesOf(
   subject: string,
   answering: readonly ServerFinding[],
@@ -135,6 +135,12 @@ function obstaclesOf(
   if (voterCount > 0) {
     const stalled = answering.filter(isStalled);
     const isMajority = (count: number): boolean => count > voterCount / 2;
+    const emptied = new Set(answering.flatMap(({ condition }) => condition?.emptiedVoters ?? []));
+    const intact = answering.filter(({ condition }) => !emptied.has(condition?.node ?? ''));
+    if (emptied.size > 0 && !isMajority(intact.length)) {
+      const evidence = [...emptied].sort().map((name) => `${name} has lost its Raft log`);
+      return [{ cause: 'voters-emptied', subject, evidence }];
+    }
     const isDecisive =
       isMajority(answering.length) && !isMajority(answering.length - stalled.length);
     return isDecisive ? stalled.map(stalledDisk) : [];

@@ -25,6 +25,8 @@ export interface ServerCondition {
   readonly isDiskFull: boolean;
   /** Whether a write to its Raft log hangs. */
   readonly isDiskStalled?: boolean | undefined;
+  /** The names of the voters that it has seen return without their logs. */
+  readonly emptiedVoters?: readonly string[] | undefined;
   /** Describes two servers with one node name, as long as this one is in no Raft group. */
   readonly nameConflict?: string | undefined;
   /** Its settings that must agree with those of others. */

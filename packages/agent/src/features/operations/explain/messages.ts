@@ -45,6 +45,7 @@ export const serverConditionCodec: Codec<ServerCondition> = messageCodec<ServerC
   isDiskStalled: maybe(flag(11)),
   nameConflict: maybe(text(12)),
   settings: maybe(many(13, messageCodec<SettingValue>({ key: text(1), value: text(2) }))),
+  emptiedVoters: maybe(texts(14)),
 });
 
 /** Asks why something does not work. */

@@ -4,7 +4,7 @@ export interface RecoveryServer {
   readonly address: string;
   /** The server's name in the LAN pool; `(unknown)` if gossip does not know it. */
   readonly node: string;
-  /** Whether the server is alive according to gossip. */
+  /** Whether the server is alive according to gossip, and has not lost its log. */
   readonly isAlive: boolean;
 }
 
@@ -19,7 +19,7 @@ export interface RecoveryPlan {
    * count as committed.
    */
   readonly uncertainCount: number;
-  /** Other voters that are dead according to gossip. */
+  /** Other voters that are dead according to gossip, or have returned without their logs. */
   readonly lost: readonly RecoveryServer[];
   /**
    * Other voters that are alive, but too few for a quorum. They join the group of the recovered

@@ -1,3 +1,5 @@
+import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { oldReleaseOf } from '../../../../cluster/upgrade-rule.js';
 import { settingValues, valuesForOutsiders } from '../../../../config/agreed-settings.js';
@@ -75,7 +77,7 @@ async function conditionOf(
 ): Promise<ServerCondition> {
   const { context, group } = server;
   const { config, clock } = context;
-  const { leader, configuration, isStorageStalled } = group.raft.status();
+  const { leader, configuration, isStorageStalled, emptiedVoters = [] } = group.raft.status();
   const [isFull, back] = await Promise.all([
     isDiskFull(server.dataDirectory),
     rejoinAdvice(server, prober, request),
@@ -89,8 +91,15 @@ async function conditionOf(
     voterCount: configuration.voters.length,
     isDiskFull: isFull,
     isDiskStalled: isStorageStalled,
+    emptiedVoters: emptiedVoters.map((id) => nameOfServer(id, server)),
     ...back,
   };
+}
+
+/** The node name of the server with a Raft id; the id itself if gossip does not know it. */
+function nameOfServer(id: string, { lanServers }: ServerParts): string {
+  const members = withoutFormerNames(lanServers());
+  return members.find(({ tags }) => decodeServerTags(tags)?.id === id)?.name ?? id;
 }
 
 /**

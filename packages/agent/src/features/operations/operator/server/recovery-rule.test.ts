@@ -19,6 +19,18 @@ const lostQuorum: RecoverySituation = {
   isOnDisk: true,
 };
 
+test('a voter that has returned without its log counts as lost, although it is alive', () => {
+  const members = ['a', 'b', 'c'].map((id) => memberOf(id, 'alive'));
+  expect(planRecovery({ ...lostQuorum, members, emptiedVoters: ['b', 'c'] })).toMatchObject({
+    lost: [{ id: 'b' }, { id: 'c' }],
+    alive: [],
+    refusal: '',
+  });
+  expect(planRecovery({ ...lostQuorum, members, emptiedVoters: ['b'] }).refusal).toContain(
+    '2 of 3',
+  );
+});
+
 test('after the loss of a quorum, a surviving server names the lost servers and the uncertain entries', () => {
   expect(planRecovery(lostQuorum)).toEqual({
     lastIndex: 12,

@@ -14,6 +14,8 @@ export interface RecoverySituation {
   readonly leader: ServerAddress | undefined;
   readonly lastIndex: number;
   readonly commitIndex: number;
+  /** The ids of the voters that run again, but have lost their logs. */
+  readonly emptiedVoters?: readonly string[];
   readonly members: readonly PoolMember[];
   /** Whether the log is on disk, and survives the end of the process. */
   readonly isOnDisk: boolean;
@@ -24,13 +26,20 @@ export interface RecoverySituation {
  * lost quorum justifies this, because every other problem can be solved without losing data.
  */
 export function planRecovery(situation: RecoverySituation): RecoveryPlan {
-  const { id: ownId, configuration, members, lastIndex, commitIndex } = situation;
+  const {
+    id: ownId,
+    configuration,
+    members,
+    lastIndex,
+    commitIndex,
+    emptiedVoters = [],
+  } = situation;
   const byId = new Map(
     withoutFormerNames(members).map((member) => [decodeServerTags(member.tags)?.id, member]),
   );
   const describe = ({ id, address }: ServerAddress): RecoveryServer => {
     const member = byId.get(id);
-    const isAlive = id === ownId || member?.status === 'alive';
+    const isAlive = id === ownId || (member?.status === 'alive' && !emptiedVoters.includes(id));
     return { id, address, node: member?.name ?? '(unknown)', isAlive };
   };
   const othersOf = (all: readonly RecoveryServer[]): readonly RecoveryServer[] =>

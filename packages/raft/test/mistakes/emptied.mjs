@@ -1,0 +1,111 @@
+const CORE = 'core/emptied-peers.ts';
+const NODE = 'node/peer-logs.ts';
+const SAFETY = 'test/safety/emptied.test.ts';
+
+export const mistakes = [
+  {
+    name: 'followers do not greet each other',
+    file: NODE,
+    text: 'isUnmet(voter.id) || this.#emptied',
+    replacement: 'this.#emptied',
+    test: SAFETY,
+  },
+  {
+    name: 'a restart forgets the logs of the peers',
+    file: NODE,
+    text: 'new Map(Object.entries(knownLogs))',
+    replacement: 'new Map()',
+    test: SAFETY,
+  },
+  {
+    name: 'the vote of an emptied server counts',
+    file: CORE,
+    text: "type.endsWith('-response')",
+    replacement: "type.endsWith('-response') && type !== 'vote-response'",
+    test: SAFETY,
+  },
+  {
+    name: 'the acknowledgements of an emptied server count',
+    file: CORE,
+    text: "type.endsWith('-response')",
+    replacement: "type === 'vote-response'",
+    test: SAFETY,
+  },
+  {
+    name: 'an emptied server gets votes',
+    file: 'core/handlers/on-vote.ts',
+    text: 'if (state.emptiedPeers.has(request.from)) return false;',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a leader confirms the read of an emptied server',
+    file: 'core/handlers/on-read-index.ts',
+    text: ' || state.emptiedPeers.has(request.from)',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a leader accepts a new log before it has committed without it',
+    file: CORE,
+    text: ' && state.appliedIndex >= barrier.index',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a leader never accepts a new log',
+    file: CORE,
+    text: '!hasPassedBarrier(state, emptied) && ',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a leader counts the acknowledgements of a lost log',
+    file: CORE,
+    text: 'forgetAcknowledgements(state, role, peer);',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a server has caught up without a read',
+    file: NODE,
+    text: 'await member.reads.read(undefined);',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a server that has caught up stays ignored',
+    file: NODE,
+    text: ' || log.hasCaughtUp) {',
+    replacement: ') {',
+    test: SAFETY,
+  },
+  {
+    name: 'one of two voters waits for a quorum without the other',
+    file: CORE,
+    text: ' && !isInEveryQuorum(state, peer)',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a refilled founder elects itself alone',
+    file: 'core/campaign.ts',
+    text: 'if (state.isOnlyVoterOfPast) return false;',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a refilled founder refuses a new leader',
+    file: 'core/foreign-leader.ts',
+    text: ' || state.isOnlyVoterOfPast',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a recovered server ignores emptied voters',
+    file: 'node/recover-cluster.ts',
+    text: 'await logStore.saveKnownLogs?.(Object.fromEntries(ownLogs));',
+    replacement: '',
+    test: 'test/node/emptied.test.ts',
+  },
+];
