@@ -44,6 +44,8 @@ export function packageTests(name: string, options: PackageTestsOptions = {}): V
       // Test files share loaded modules, since loading takes most of the time. No package keeps
       // state in its modules that could disturb another test.
       isolate: false,
+      // A cached test would import the compiled sources of an earlier run, without a planted mistake.
+      fsModuleCache: false,
       execArgv: V8_FLAGS,
       server: { deps: { external: [COMPILED_PATH] } },
       // Vitest requires a separate group for a different number of workers; groups run one after
