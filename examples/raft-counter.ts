@@ -40,6 +40,7 @@ async function start(id: string, stateMachine: Counter) {
     snapshotStore: createMemorySnapshotStore(),
     transport: network.transport(id),
   });
+  // A group is bootstrapped only once. On disks, use `formGroup`, which knows when.
   await raft.bootstrap({ voters });
   await raft.start();
   return raft;

@@ -341,3 +341,21 @@ describe('a backup', () => {
     }
   });
 });
+
+it('backs up every acknowledged command, or fails unless a stale backup is wanted', async () => {
+  const cluster = new VirtualCluster();
+  const leader = await cluster.found(['a', 'b', 'c']);
+  await cluster.until(leader.raft.propose(command('old', '1')));
+  await cluster.pass(100);
+  const { id, raft } = [...cluster.servers.values()].find((one) => one !== leader) ?? leader;
+  cluster.network.disconnect(id);
+  await cluster.until(leader.raft.propose(command('new', '1')));
+  await expect(cluster.until(raft.backup())).rejects.toMatchObject({ code: 'DROPPED' });
+  const stale = await cluster.until(raft.backup({ consistency: 'stale' }).then(keep));
+  cluster.network.connect(id);
+  await cluster.until(raft.waitForLeader());
+  const fresh = await cluster.until(raft.backup().then(keep));
+  expect(fresh.metadata.index).toBe(leader.raft.status().commitIndex);
+  expect(stale.metadata.index).toBeLessThan(fresh.metadata.index);
+  await cluster.stop();
+});
