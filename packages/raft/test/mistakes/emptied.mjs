@@ -46,6 +46,20 @@ export const mistakes = [
     test: SAFETY,
   },
   {
+    name: "an emptied server counts for a follower's read",
+    file: CORE,
+    text: '? from !== state.leader :',
+    replacement: '? false :',
+    test: SAFETY,
+  },
+  {
+    name: 'a late hello of a lost log speaks for the new one',
+    file: 'node/stream-host.ts',
+    text: 'peerLog?.id !== this.#greeted.get(message.from)',
+    replacement: 'false',
+    test: 'src/node/greetings.test.ts',
+  },
+  {
     name: 'a leader accepts a new log before it has committed without it',
     file: CORE,
     text: ' && state.appliedIndex >= barrier.index',

@@ -1,9 +1,15 @@
 import { seededRng } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
-import { createFileSnapshotStore, createWalLogStore, recoverCluster } from '../../src/index.js';
+import * as present from '../../src/index.js';
+import {
+  createFileSnapshotStore,
+  createWalLogStore,
+  type KnownLogs,
+  recoverCluster,
+} from '../../src/index.js';
 import { EmptiedGroup } from './emptied-group.js';
-import { named } from './stream-group.js';
+import { type Library, named, StreamGroup } from './stream-group.js';
 
 async function restart(group: EmptiedGroup, id: string): Promise<void> {
   group.world.crash(id);
@@ -98,16 +104,41 @@ test.each([[['a']], [['a', 'b', 'c']]])(
   },
 );
 
-test('followers keep no connection after a greeting', async () => {
+test('a greeting leaves no connection that could swallow a vote', async () => {
   const group = await new EmptiedGroup({ size: 3 }).begin();
   const [leader, one, other] = group.roles();
   expect(group.hasMet(one, other)).toBe(true);
-  // A power failure closes no connection, so an idle one would swallow the votes.
+  // A power failure closes no connection.
   await restart(group, other);
   const { term } = group.raft(leader).status();
   group.world.crash(leader);
   expect(await group.write()).toBe(true);
   expect(group.raft(one).status().term).toBe(term + 1);
+});
+
+test('a server that cannot save the logs of its peers goes on, and saves them later', async () => {
+  let isFailing = true;
+  const saved: KnownLogs[] = [];
+  const library: Library = {
+    ...present,
+    createWalLogStore: (options) =>
+      Object.assign(createWalLogStore(options), {
+        async saveKnownLogs(logs: KnownLogs) {
+          if (isFailing) throw new Error('no space');
+          saved.push(logs);
+        },
+      }),
+  };
+  const group = new StreamGroup({ libraryOf: (id) => (id === 'a' ? library : present) });
+  for (const id of ['a', 'b']) group.add(id, named('a', 'b'));
+  await group.pass(5000);
+  expect(group.leader()).toBeDefined();
+  expect(group.takeLines('a').filter(({ level }) => level === 'warn')).toMatchObject([
+    { error: 'no space' },
+  ]);
+  isFailing = false;
+  await group.pass(1000);
+  expect(saved.map((logs) => Object.keys(logs).sort())).toEqual([['a', 'b']]);
 });
 
 test('a damaged file of known logs stops no server', async () => {

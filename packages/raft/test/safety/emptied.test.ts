@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { InteractionGroup } from '../interaction/interaction-group.js';
 import { EmptiedGroup, type EmptiedGroupOptions } from '../node/emptied-group.js';
 import { named } from '../node/stream-group.js';
 
@@ -107,6 +108,46 @@ describe('an emptied voter', () => {
     });
     heal();
     await expectWhole(group);
+  });
+});
+
+describe('a read', () => {
+  const READ = { type: 'read-index', token: 1 } as const;
+
+  function ledByA(voters: string): InteractionGroup {
+    const group = new InteractionGroup({
+      voters: [...voters],
+      config: { quorumReadTimeoutMs: 20 },
+    });
+    group.elect('a');
+    group.tick('a');
+    group.stabilize();
+    return group;
+  }
+
+  test('of an emptied server is refused until the leader has accepted its log', () => {
+    const group = ledByA('abc');
+    const isConfirmed = (): boolean => {
+      const { term } = group.status('a');
+      group.receive({ type: 'read-index-request', from: 'c', to: 'a', term, readId: 1 });
+      return group.inflight.some((one) => one.type === 'read-index-response' && one.isConfirmed);
+    };
+    group.input('a', { type: 'peer-emptied', peer: 'c', logId: 'new' });
+    expect(isConfirmed()).toBe(false);
+    group.stabilize();
+    expect(isConfirmed()).toBe(true);
+  });
+
+  test('of a follower does not count the answer of an emptied server', () => {
+    const group = ledByA('abcde');
+    const isReady = (): boolean => group.effects.some(({ type }) => type === 'read-ready');
+    group.input('e', { type: 'peer-emptied', peer: 'b', logId: 'new' });
+    group.input('e', READ);
+    group.deliver('e');
+    for (const from of 'ab') group.deliver(from, 'e');
+    expect(isReady()).toBe(false);
+    group.deliver('c', 'e');
+    expect(isReady()).toBe(true);
   });
 });
 
