@@ -137,7 +137,7 @@ export class EmptiedGroup extends StreamGroup {
       createRaft: (options) => {
         const raft = present.createRaft(options);
         raft.on('role-changed', ({ role, term }) => {
-          if (role === 'leader') this.leaders.getOrInsert(term, new Set()).add(name);
+          if (role === 'leader') this.leaders.set(term, new Set(this.leaders.get(term)).add(name));
         });
         return raft;
       },
