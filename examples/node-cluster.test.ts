@@ -37,6 +37,8 @@ test('three workers of node:cluster share a port only where the program may want
     exclusive: await freePort(),
     gossip: await freePort(),
     raft: await freePort(),
+    raftBesideCalls: await freePort(),
+    gossipBesideCalls: await freePort(),
   };
   const { stdout } = await promisify(execFile)(process.execPath, [outfile, JSON.stringify(ports)], {
     timeout: 120_000,
@@ -49,7 +51,8 @@ test('three workers of node:cluster share a port only where the program may want
     expect(new Set(all(name)).size, name).toBe(3);
   }
   expect(all('shared')).toEqual([ports.shared, ports.shared, ports.shared]);
-  for (const name of ['exclusive', 'gossip', 'raft'] as const) {
-    expect(all(name), name).toEqual([ports[name], 'EADDRINUSE', 'EADDRINUSE']);
+  const { shared: _, ...unshared } = ports;
+  for (const [name, port] of Object.entries(unshared)) {
+    expect(all(name), name).toEqual([port, 'EADDRINUSE', 'EADDRINUSE']);
   }
 });

@@ -50,7 +50,9 @@ async function twoSides({ reachable, hidden, isReverseEncrypted = true }: Sides 
   const identity = { datacenter: 'dc1', nodeName: 'alpha' };
   const { pool, clock, metrics } = cluster.pool({ identity, ...credentials(reachable) });
   const stopExpecting = pool.returnWays.expect((name) => name === 'hidden.dc2');
-  port.listener.handle({ protocol: REVERSE_CONNECTION_PROTOCOL }, (connection) => {
+  // Some of these connections begin without TLS.
+  const route = { protocol: REVERSE_CONNECTION_PROTOCOL, hidesUnprovenDatacenter: false };
+  port.listener.handle(route, (connection) => {
     const { nodeName, datacenter } = connection.hello;
     pool.returnWays.keep(`${nodeName}.${datacenter}`, connection);
   });

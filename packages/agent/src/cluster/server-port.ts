@@ -128,6 +128,8 @@ export function answerCalls(
   };
   const route: ProtocolRoute = {
     protocol: 'rpc',
+    // A client agent's certificate may have any name, and a datacenter may call without TLS.
+    hidesUnprovenDatacenter: false,
     requiresTls,
     peerObjection: (hello, certified) => guard.objection(hello, certified),
     certificateObjection: (shown) => callerGuard.objection(shown),

@@ -195,7 +195,7 @@ function createAreaStreams(context: AreaContext): StreamTransport {
     ...context.admission,
   });
   return {
-    listen: (accept) => streams.listen(accept),
+    listen: (accept, options) => streams.listen(accept, options),
     close: () => streams.close(),
     connect: (to, { timeoutMs }) =>
       streams.connect(to, { timeoutMs: Math.min(timeoutMs, tuning.dialTimeoutMs) }),
@@ -227,7 +227,12 @@ class AreaDatagrams implements DatagramTransport {
     const limits = { packetBytesMax, waitingPacketCountMax };
     const ingest = new PacketIngest({ receive, ...limits, clock, metrics, labels });
     this.#ingest = ingest;
-    const route = { protocol: 'gossip-packet', area: key, ...admission };
+    const route = {
+      protocol: 'gossip-packet',
+      area: key,
+      hidesUnprovenDatacenter: false,
+      ...admission,
+    };
     this.#stopHandling = listener.handle(route, ({ stream, isEncrypted }) =>
       ingest.attach(stream, () => isEncrypted || !admission.requiresTls()),
     );

@@ -85,7 +85,7 @@ export async function openPort(options: PortOptions): Promise<Port> {
     logger,
     metrics,
   });
-  listener.handle({ protocol: NAME_PROTOCOL }, ({ stream }) => {
+  listener.handle({ protocol: NAME_PROTOCOL, hidesUnprovenDatacenter: false }, ({ stream }) => {
     const cancel = clock.schedule(clock.nowMs() + DIAL_TIMEOUT_MS, () => stream.destroy());
     stream.setHandlers({ data: () => stream.destroy(), close: cancel });
     stream.end();

@@ -26,7 +26,8 @@ export interface CallContext {
   /**
    * The caller's own description from its hello. With TLS its certificate has been checked, too,
    * unless the port or the route accepts peers without a trusted one. The certificate does not prove
-   * `nodeName`, and proves `datacenter` only on a route with `hidesUnprovenDatacenter` or `fromDatacenters`.
+   * `nodeName`. On a port with TLS, `datacenter` is empty unless the certificate proves it, or the route
+   * sets `hidesUnprovenDatacenter: false`.
    */
   readonly peer: Hello;
   /**

@@ -1,4 +1,4 @@
-import { createServer as createTcpServer, type Socket } from 'node:net';
+import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:tls';
 import {
   type Clock,
@@ -11,9 +11,7 @@ import {
   type Logger,
   type Metrics,
   type OccasionalLog,
-  type ServerPort,
   SourceLimits,
-  serverPort,
   systemClock,
 } from '@konsul/runtime/internal';
 import {
@@ -31,6 +29,7 @@ import { resolveIdentity } from '../identity.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import { acceptedConnectionOf } from './accepted-connection.js';
 import { Arrival, accept, type Greeting, refuse } from './arrival.js';
+import { BoundPort } from './bound-port.js';
 import { DatacenterLimits } from './datacenter-limits.js';
 import type { DialledConnection } from './dialer.js';
 import { HandshakeGate } from './handshake-gate.js';
@@ -46,7 +45,7 @@ import {
   unknownProtocol,
   withProvenDatacenter,
 } from './route-rule.js';
-import { listening, meterOf, prepareSocket, remoteOf, socketKey, socketOf } from './sockets.js';
+import { meterOf, prepareSocket, remoteOf, socketKey, socketOf } from './sockets.js';
 import type { TlsCredentials } from './tls-options.js';
 import { type DatacenterTraffic, Traffic } from './traffic.js';
 
@@ -63,6 +62,11 @@ export interface PortListener extends AsyncDisposable {
    * @returns the address and port.
    */
   listen(): Promise<Endpoint>;
+  /**
+   * Keeps the port to this process, as the option `isExclusive` does. A worker of `node:cluster` that
+   * listens already binds again. Rejects with EADDRINUSE, and stops listening, if another one has the port.
+   */
+  makeExclusive(): Promise<void>;
   /** The address and port; undefined while it does not listen. */
   readonly endpoint: Endpoint | undefined;
   /**
@@ -127,6 +131,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   readonly #datacenters: DatacenterLimits;
   readonly #traffic: Traffic;
   readonly #gate: HandshakeGate;
+  readonly #port: BoundPort;
   readonly #routes = new Map<string, ServedRoute>();
   readonly #sockets = new Set<Socket>();
   /** Connections during their TLS handshake, by the addresses of both ends. */
@@ -135,8 +140,6 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   #stopReloading: (() => void) | undefined;
   #areStrangersHeard = false;
   #areStrangersWanted: boolean;
-  #port: ServerPort | undefined;
-  #endpoint: Endpoint | undefined;
 
   constructor(options: PortListenerOptions) {
     this.#options = options;
@@ -154,6 +157,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     );
     this.#traffic = new Traffic(this.#identity.datacenter, this.#clock);
     this.#gate = new HandshakeGate(this.#clock, metrics);
+    this.#port = new BoundPort(options, this.#clock, () => this.#createServer());
     const { handshakeTimeoutMs, connectionCountPerSourceMax, connectionCountMax } = options;
     this.#handshakeTimeoutMs = boundedOption(
       { handshakeTimeoutMs },
@@ -175,7 +179,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   }
 
   get endpoint(): Endpoint | undefined {
-    return this.#endpoint;
+    return this.#port.endpoint;
   }
 
   get connectionCount(): number {
@@ -191,17 +195,22 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   }
 
   async listen(): Promise<Endpoint> {
-    const { host, port, isExclusive, tls, network } = this.#options;
+    const { tls } = this.#options;
     if (tls !== undefined) this.#prepareTls(tls);
+    return await this.#port.listen();
+  }
+
+  makeExclusive(): Promise<void> {
+    return this.#port.makeExclusive();
+  }
+
+  #createServer(): Server {
     const server = createTcpServer({ allowHalfOpen: true }, (socket) => this.#onSocket(socket));
-    this.#port = serverPort(server, network);
     server.maxConnections = this.#connectionCountMax;
     server.on('drop', (dropped) => this.#reject('too-many-connections', dropped?.remoteAddress));
-    const bound = await listening(this.#port, { host, port }, { isExclusive });
     // Accepting fails when file descriptors run out; the port continues when some are free again.
-    server.on('error', () => this.#metrics.increment('rpc.port.accept_errors'));
-    this.#endpoint = { host, port: bound.port };
-    return this.#endpoint;
+    const countError = (): void => this.#metrics.increment('rpc.port.accept_errors');
+    return server.once('listening', () => server.on('error', countError));
   }
 
   handle(route: ProtocolRoute, handler: ConnectionHandler): () => void {
@@ -217,7 +226,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
 
   adopt({ stream, isEncrypted }: DialledConnection, onEnd: (isUsed: boolean) => void): void {
     const socket = socketOf(stream);
-    if (this.#endpoint === undefined) socket.destroy();
+    if (this.endpoint === undefined) socket.destroy();
     this.#track(socket);
     const onBytes = (bytes: Buffer): void => {
       onEnd(true);
@@ -230,11 +239,8 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
 
   async close(): Promise<void> {
     this.#stopReloading?.();
-    const port = this.#port;
-    this.#port = undefined;
-    this.#endpoint = undefined;
     for (const socket of this.#sockets) socket.destroy();
-    await port?.close();
+    await this.#port.close();
     this.#refusals.close();
   }
 
@@ -242,7 +248,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     const { tls } = this.#options;
     if (this.#areStrangersWanted) return;
     this.#areStrangersWanted = true;
-    if (tls === undefined || this.#port === undefined) return;
+    if (tls === undefined || !this.#port.isOpen) return;
     this.#stopReloading?.();
     this.#prepareTls(tls);
   }
@@ -360,7 +366,8 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
     accept(greeting, identity);
     try {
       const { tls } = this.#options;
-      const shown = route.hidesUnprovenDatacenter ? withProvenDatacenter(greeting, tls) : greeting;
+      const { hidesUnprovenDatacenter = true } = route;
+      const shown = hidesUnprovenDatacenter ? withProvenDatacenter(greeting, tls) : greeting;
       const connection = acceptedConnectionOf(shown, remote, isPacedBy(identity));
       this.#traffic.count(meterOf(connection.stream), shown.hello.datacenter);
       route.handler(connection);

@@ -15,8 +15,8 @@ export interface PortListenerOptions {
   /** The port; 0 lets the system choose. */
   readonly port: number;
   /**
-   * Keeps a fixed port to this process, so that a second worker of `node:cluster` gets EADDRINUSE. Set
-   * it if the port carries gossip or Raft. Default false: the workers share the port, and each
+   * Keeps a fixed port to this process, so that a second worker of `node:cluster` gets EADDRINUSE. Gossip
+   * and Raft turn it on by themselves. Default false: the workers share the port, and each
    * connection goes to one of them. Port 0 is never shared.
    */
   readonly isExclusive?: boolean;

@@ -40,8 +40,8 @@ export interface ProtocolRoute {
   /**
    * If true, and the port has TLS, the handler's `hello.datacenter` is empty unless the peer's
    * certificate proves it: by the name `server.<datacenter>.<domain>` or `client.<datacenter>.<domain>`,
-   * or by the datacenter's intermediate. Default false: a certificate that is no server's may claim
-   * the listener's own datacenter.
+   * or by the datacenter's intermediate. Default true. If false, a certificate that is no server's may
+   * claim the listener's own datacenter.
    */
   readonly hidesUnprovenDatacenter?: boolean;
   /**

@@ -5,6 +5,7 @@ import {
   disposable,
   type Endpoint,
   isError,
+  type ListenOptions,
   type OptionRules,
   option,
   type StreamTransport,
@@ -28,8 +29,8 @@ export interface ProtocolStreamTransportOptions {
   /** The network area of these streams. Default none. */
   readonly area?: string;
   /**
-   * Accepts only servers of these datacenters, see {@link ProtocolRoute}. Default: every peer that
-   * the port accepts.
+   * Accepts only servers of these datacenters, see {@link ProtocolRoute}. Default: the pool's own
+   * datacenter, or with `peerOf` every peer that the port accepts.
    */
   readonly fromDatacenters?: readonly string[];
   /**
@@ -92,21 +93,25 @@ class ProtocolStreams implements StreamTransport {
     this.#peerOf = options.peerOf ?? ((endpoint) => ({ ...endpoint, datacenter }));
   }
 
-  listen(accept: (stream: ByteStream) => void): Promise<Endpoint> {
-    const { protocol, area = '', listener } = this.#options;
-    const { fromDatacenters, isEncrypted, requiresTls } = this.#options;
+  async listen(accept: (stream: ByteStream) => void, options?: ListenOptions): Promise<Endpoint> {
+    const { protocol, area = '', listener, pool, peerOf, isEncrypted, requiresTls } = this.#options;
+    // Without `peerOf`, this transport dials only its own datacenter.
+    const dialled = peerOf === undefined ? [pool.identity.datacenter] : undefined;
+    const { fromDatacenters = dialled } = this.#options;
     const route: ProtocolRoute = {
       protocol,
       area,
+      // No handler sees the hello, and the port counts traffic by its datacenter.
+      hidesUnprovenDatacenter: false,
       ...(fromDatacenters === undefined ? {} : { fromDatacenters }),
       ...(isEncrypted === undefined ? {} : { isEncrypted }),
       ...(requiresTls === undefined ? {} : { requiresTls }),
     };
     const endpoint = this.#options.localEndpoint ?? listener.endpoint;
-    if (endpoint === undefined)
-      return Promise.reject(new RpcError('CLOSED', 'the port listener is not listening'));
+    if (endpoint === undefined) throw new RpcError('CLOSED', 'the port listener is not listening');
     this.#stopHandling = listener.handle(route, ({ stream }) => accept(this.#own(stream)));
-    return Promise.resolve(endpoint);
+    if (options?.isExclusive === true) await listener.makeExclusive();
+    return endpoint;
   }
 
   connect(to: Endpoint, { timeoutMs }: ConnectOptions): Promise<ByteStream> {

@@ -45,7 +45,7 @@ export function serveUnauthenticated(
   requests: Pick<RequestPath, 'answerEnvelope'>,
   context: Pick<AgentContext, 'config' | 'clock' | 'logger'>,
 ): void {
-  const route = { protocol, strangerObjection: () => undefined };
+  const route = { protocol, strangerObjection: () => undefined, hidesUnprovenDatacenter: false };
   listener.handle(route, (connection) => serveOnce(connection, endpoint, requests, context));
 }
 

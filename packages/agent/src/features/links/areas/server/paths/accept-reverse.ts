@@ -53,6 +53,8 @@ export function acceptReverseConnections(options: ReverseOptions): () => void {
     protocol: REVERSE_CONNECTION_PROTOCOL,
     area: key,
     fromDatacenters: [peerDatacenter],
+    // An area may run without TLS on a port that has it.
+    hidesUnprovenDatacenter: false,
     requiresTls: () => connections.usesTls && options.usesTls(),
     peerObjection,
     // Do not limit connections by source address: all servers behind one NAT share it. The

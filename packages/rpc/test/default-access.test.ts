@@ -1,0 +1,61 @@
+import { afterEach, expect, test } from 'vitest';
+import { createAuthority } from '../../../test/support/certificate-authority.js';
+import {
+  createProtocolStreamTransport,
+  createTlsCredentials,
+  type ProtocolStreamTransportOptions,
+} from '../src/index.js';
+import { Cluster } from './cluster.js';
+
+const cluster = new Cluster();
+afterEach(() => cluster.close());
+const authority = await createAuthority('company');
+const tlsOf = async (dnsName: string) => createTlsCredentials(await authority.issue({ dnsName }));
+
+async function poolOf(dnsName: string, datacenter = 'dc1') {
+  return cluster.pool({ identity: { datacenter, nodeName: 'beta' }, tls: await tlsOf(dnsName) })
+    .pool;
+}
+
+async function raftPort(options: Partial<ProtocolStreamTransportOptions> = {}) {
+  const tls = await tlsOf('server.dc1.consul');
+  const { listener, peer } = await cluster.server({}, { listener: { tls } });
+  const { pool } = cluster.pool({ tls });
+  const streams = createProtocolStreamTransport({ protocol: 'raft', listener, pool, ...options });
+  await streams.listen((stream) => stream.setHandlers({ data: () => undefined }));
+  return async (dnsName: string, datacenter?: string): Promise<string> =>
+    (await poolOf(dnsName, datacenter)).open(peer, 'raft').then(
+      () => 'accepted',
+      (error) => error.refusalCode,
+    );
+}
+
+test('only the servers of the own datacenter open a stream', async () => {
+  const open = await raftPort();
+  expect(await open('server.dc1.consul')).toBe('accepted');
+  expect(await open('blog.test')).toBe('WRONG_CERTIFICATE');
+  expect(await open('client.dc1.consul')).toBe('WRONG_CERTIFICATE');
+  expect(await open('server.dc2.consul', 'dc2')).toBe('WRONG_DATACENTER');
+});
+
+test.each<Partial<ProtocolStreamTransportOptions>>([
+  { fromDatacenters: ['dc1', 'dc2'] },
+  { peerOf: (endpoint) => endpoint },
+])('a group spans datacenters with %o', async (options) => {
+  const open = await raftPort(options);
+  expect(await open('server.dc2.consul', 'dc2')).toBe('accepted');
+});
+
+test.each([
+  ['blog.test', {}, ''],
+  ['server.dc1.consul', {}, 'dc1'],
+  ['client.dc1.consul', {}, 'dc1'],
+  ['blog.test', { hidesUnprovenDatacenter: false }, 'dc1'],
+])('a handler sees %s on the route %j in the datacenter "%s"', async (dnsName, route, shown) => {
+  const tls = await tlsOf('server.dc1.consul');
+  const { listener, peer } = await cluster.server({}, { listener: { tls } });
+  const seen = Promise.withResolvers<string>();
+  listener.handle({ protocol: 'own', ...route }, ({ hello }) => seen.resolve(hello.datacenter));
+  await (await poolOf(dnsName)).open(peer, 'own');
+  expect(await seen.promise).toBe(shown);
+});
