@@ -27,11 +27,16 @@ import type { WaitOptions } from './wait-options.js';
 /** A text, or its bytes as `readFileSync` gives them. */
 export type TextOrBytes = string | Uint8Array;
 
-/** Certificates of your own, in PEM. Every holder of a certificate of these authorities may join. */
+/** Certificates of your own, in PEM, and the names of those that may join. */
 export interface ClusterCertificates {
   readonly certificatePem: TextOrBytes;
   readonly privateKeyPem: TextOrBytes;
   readonly authorityPem: TextOrBytes;
+  /**
+   * The DNS names in the certificates of all members and clients. In `*.shop.example.com`, the star
+   * stands for one label. `'any'` accepts every certificate, and suits a CA that serves only this cluster.
+   */
+  readonly names: readonly string[] | 'any';
 }
 
 /** The options of {@link startCluster}. All members may have the same ones. */
@@ -50,8 +55,8 @@ export interface ClusterOptions {
    */
   readonly secret?: TextOrBytes | readonly (TextOrBytes | undefined)[] | undefined;
   /**
-   * In place of `secret`. Every certificate of the authority may join. Credentials of `@konsul/rpc`
-   * can be reloaded while the member runs.
+   * In place of `secret`. Credentials of `@konsul/rpc` check names by their own options, and can be
+   * reloaded while the member runs.
    */
   readonly tls?: ClusterCertificates | TlsCredentials | undefined;
   /** The handlers of calls, each made by `handle` of a method from `defineMethod`. */

@@ -97,12 +97,17 @@ describe('TLS', () => {
   });
 
   test('certificates of your own work, as bytes too', async () => {
+    // These certificates have only a common name.
+    const names = ['member'];
     const asBytes = (pems) =>
       Object.fromEntries(Object.entries(pems).map(([key, pem]) => [key, Buffer.from(pem)]));
-    const first = await start({ secret: undefined, tls: materialOf('authority', [OLD]) });
+    const first = await start({
+      secret: undefined,
+      tls: { ...materialOf('authority', [OLD]), names },
+    });
     const second = await start({
       secret: undefined,
-      tls: asBytes(materialOf('authority', [OLD])),
+      tls: { ...asBytes(materialOf('authority', [OLD])), names },
       peers: first.name,
     });
     expect(await ask(second, first)).toBe('encrypted: true');
@@ -147,7 +152,10 @@ test.each([
   [{ secret: Buffer.alloc(32, 0x99) }, 'write a random secret as hex'],
   [{ tls: {} }, 'give secret or tls, not both'],
   [
-    { secret: undefined, tls: { certificatePem: 'a.pem', privateKeyPem: 'b', authorityPem: 'c' } },
+    {
+      secret: undefined,
+      tls: { certificatePem: 'a.pem', privateKeyPem: 'b', authorityPem: 'c', names: 'any' },
+    },
     'not its path',
   ],
   [{ name: '' }, 'name must be a string of 1 to 128'],

@@ -6,6 +6,7 @@ export { extendedDeadlineMs } from './core/progress.js';
 export { ReconnectPolicy } from './core/reconnect-policy.js';
 export { PACING_CAPABILITY } from './core/transfer/transfer-frame.js';
 export * from './index.js';
+export { peerNamesRule } from './node/peer-names.js';
 export { isHandlerFault } from './node/call-failure.js';
 export { callMetadata } from './node/call-metadata.js';
 export { callTimeoutMs } from './node/call-options.js';

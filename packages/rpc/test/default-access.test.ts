@@ -59,3 +59,14 @@ test.each([
   await (await poolOf(dnsName)).open(peer, 'own');
   expect(await seen.promise).toBe(shown);
 });
+
+test.each([
+  ['server.dc1.consul', 'accepted'],
+  ['client.dc1.consul', 'WRONG_CERTIFICATE'],
+])('peerNames narrows the names of a datacenter: %s is %s', async (dnsName, result) => {
+  const material = await authority.issue({ dnsName: 'server.dc1.consul' });
+  const tls = createTlsCredentials({ ...material, peerNames: ['server.dc1.consul'] });
+  const { peer } = await cluster.server({}, { listener: { tls } });
+  const opening = (await poolOf(dnsName)).open(peer, 'rpc');
+  expect(await opening.then(() => 'accepted', (error) => error.refusalCode)).toBe(result);
+});

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { getSystemErrorMap } from 'node:util';
-import type { TlsCredentials } from '@konsul/rpc';
+import type { TlsCredentials, TlsMaterial } from '@konsul/rpc';
 import type { Endpoint } from '@konsul/runtime';
 import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import type { ClusterCertificates, ClusterOptions } from '../cluster.js';
@@ -13,11 +13,12 @@ import { CommandError, type Context } from './context.js';
 const TIMEOUT_SECONDS = 5;
 const SECONDS_MAX = 86_400;
 const THIS_MACHINE = '127.0.0.1';
-const PEM_VARIABLES: Readonly<Record<keyof ClusterCertificates, string>> = {
+const PEM_VARIABLES: Readonly<Record<keyof TlsMaterial, string>> = {
   certificatePem: 'CLUSTER_CERTIFICATE',
   privateKeyPem: 'CLUSTER_PRIVATE_KEY',
   authorityPem: 'CLUSTER_AUTHORITY',
 };
+const NAMES_VARIABLE = 'CLUSTER_CERTIFICATE_NAMES';
 
 export const CONNECTION_FLAGS: readonly FlagSpec[] = [
   ...valueFlags({
@@ -36,13 +37,15 @@ export const CONNECTION_VARIABLES: readonly string[] = [
   'CLUSTER_NAME',
   'CLUSTER_PEERS',
   'CLUSTER_PORT',
+  NAMES_VARIABLE,
   ...['CLUSTER_SECRET', ...Object.values(PEM_VARIABLES)].flatMap((name) => [name, `${name}_FILE`]),
 ];
 
 export const CREDENTIALS_HELP: string =
   'The secret comes from CLUSTER_SECRET, and during its change also from OLD_CLUSTER_SECRET. ' +
   `Certificates come from ${Object.values(PEM_VARIABLES).join(', ')}, as PEM. ` +
-  'Add _FILE to the name of one of these variables to give the path of a file instead.';
+  'Add _FILE to the name of one of these variables to give the path of a file instead. ' +
+  `Certificates also need ${NAMES_VARIABLE}: the DNS names to accept, with commas, or any.`;
 
 /** The cluster to ask, and the means to reach it. */
 export interface Settings {
@@ -128,7 +131,7 @@ export function inCommandTerms(message: string): string {
 export function withPemVariables(message: string): string {
   return Object.entries(PEM_VARIABLES).reduce(
     (text, [option, variable]) => text.replace(new RegExp(`(tls\\.)?${option}`, 'g'), variable),
-    message,
+    message.replace('tls.names', NAMES_VARIABLE),
   );
 }
 
@@ -147,7 +150,7 @@ async function readCredentials(
   }
   if (secret !== undefined)
     throw new CommandError('both CLUSTER_SECRET and certificates are set; unset one of them');
-  const pem = (option: keyof ClusterCertificates): string => {
+  const pem = (option: keyof TlsMaterial): string => {
     const variable = PEM_VARIABLES[option];
     const text = pems[variables.indexOf(variable)];
     if (text?.includes('-----BEGIN ')) return text;
@@ -161,8 +164,18 @@ async function readCredentials(
       certificatePem: pem('certificatePem'),
       privateKeyPem: pem('privateKeyPem'),
       authorityPem: pem('authorityPem'),
+      names: namesOf(env),
     },
   };
+}
+
+function namesOf(env: Context['env']): ClusterCertificates['names'] {
+  const text = unquoted(env[NAMES_VARIABLE]);
+  if (text) return text === 'any' ? text : text.split(/[\s,]+/).filter((name) => name !== '');
+  throw new CommandError(
+    `${NAMES_VARIABLE} is missing. Set ${NAMES_VARIABLE}=shop.example.com, with the DNS names in the certificates of all members and clients. ` +
+      `Or set ${NAMES_VARIABLE}=any to accept every certificate of the CA, as in 0.10`,
+  );
 }
 
 /** The value of a variable, or of the file that `NAME_FILE` names; undefined if it is blank. */

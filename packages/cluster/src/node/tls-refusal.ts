@@ -50,6 +50,10 @@ function refusalByUs(error: RpcError): Refusal | undefined {
 
 /** In TLS 1.3 a server checks our certificate after our handshake has ended, and Node just closes. */
 function refusalByPeer(error: RpcError, ownFault: string | undefined): Refusal {
+  if (error.refusalCode === 'WRONG_CERTIFICATE') {
+    const text = `refuses this member: ${failureOf(error.cause).message}. Check the option tls of that member`;
+    return { code: 'INVALID_CERTIFICATE', text };
+  }
   if (ownFault !== undefined)
     return { code: 'INVALID_CERTIFICATE', text: `refuses this member: ${ownFault}` };
   const text =

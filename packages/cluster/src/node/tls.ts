@@ -8,6 +8,7 @@ import {
 import {
   createTlsCredentials,
   isRpcError,
+  peerNamesRule,
   type TlsCredentials,
   type TlsMaterial,
 } from '@konsul/rpc/internal';
@@ -22,11 +23,16 @@ const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551
 /** Members of all releases must derive the same authority, so this never changes. */
 const SALT = 'konsul cluster 1';
 
+const NAMES_MISSING =
+  "tls.names is missing. Add names: ['shop.example.com'], with the DNS names in the certificates of all members and clients. " +
+  "Or add names: 'any', so that every certificate of the CA may join, as in 0.10";
+
 const CERTIFICATE_RULES: OptionRules<ClusterCertificates> = {
   required: {
     certificatePem: option.anything,
     privateKeyPem: option.anything,
     authorityPem: option.anything,
+    names: option.anything,
   },
   optional: {},
 };
@@ -44,18 +50,27 @@ export function credentialsOf(options: ClusterOptions): TlsCredentials | undefin
     if (tls.acceptOptions().rejectUnauthorized !== false) return tls;
     refuseOption('tls must not set isDiallerVerified to false, or anybody could join');
   }
+  checkNames(tls);
   const material = tls === undefined ? materialOf(name, secretsOf(options)) : pemOf(tls);
   try {
-    // A member's name is an address that changes, so the authority alone decides who is one.
+    // A member's name is an address that changes, so no certificate can have it.
     return createTlsCredentials({
       ...material,
       minVersion: 'TLSv1.3',
       isServerNameVerified: false,
+      ...(tls === undefined || tls.names === 'any' ? {} : { peerNames: tls.names }),
     });
   } catch (error) {
     if (isRpcError(error)) refuseOption(`tls: ${error.detail}`);
     throw error;
   }
+}
+
+/** @throws ClusterError INVALID_CONFIG for certificates in PEM without valid `names`. */
+export function checkNames(tls: ClusterOptions['tls']): void {
+  if (tls === undefined || 'acceptOptions' in tls || tls.names === 'any') return;
+  const problem = tls.names === undefined ? NAMES_MISSING : peerNamesRule(tls.names, 'tls.names');
+  if (problem !== undefined) refuseOption(problem);
 }
 
 /**
@@ -96,7 +111,7 @@ function authorityOf(name: string, secret: string): Signer {
 
 function pemOf(tls: ClusterCertificates): TlsMaterial {
   checkOptions(tls, CERTIFICATE_RULES, (problem) => refuseOption(`tls: ${problem}`));
-  const pem = (key: keyof ClusterCertificates): string => {
+  const pem = (key: keyof TlsMaterial): string => {
     const text = textOf(tls[key], `tls.${key}`);
     // A variable often holds PEM in quotes, and with its line ends written as `\n`.
     if (text.includes('-----BEGIN ')) return text.replace(/(\\r)?\\n|^\s*["']|["']\s*$/g, '\n');

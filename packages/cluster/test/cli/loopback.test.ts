@@ -139,15 +139,26 @@ describe('settings', () => {
   test('certificates come as text or from files, and a fault of theirs is named', async () => {
     const authority = await createAuthority('ours');
     const issue = (options) => authority.issue({ dnsName: 'member', ...options });
-    const { env } = await start({ secret: undefined, tls: await issue() });
-    const statusWith = async ({ certificatePem, privateKeyPem, authorityPem }) =>
+    const { env } = await start({
+      secret: undefined,
+      tls: { ...(await issue()), names: ['member'] },
+    });
+    const statusWith = async (
+      { certificatePem, privateKeyPem, authorityPem },
+      names = 'other, member',
+    ) =>
       runCommand(['status'], {
         ...env,
         CLUSTER_SECRET: '',
         CLUSTER_CERTIFICATE_FILE: await fileWith(certificatePem),
         CLUSTER_PRIVATE_KEY_FILE: await fileWith(privateKeyPem),
         CLUSTER_AUTHORITY: JSON.stringify(authorityPem),
+        CLUSTER_CERTIFICATE_NAMES: names,
       });
+    expect(await statusWith(await issue(), 'any')).toMatchObject({ code: 0 });
+    expect((await statusWith(await issue(), '')).stderr).toContain('CLUSTER_CERTIFICATE_NAMES=any');
+    const other = await statusWith(await issue({ dnsName: 'blog.test' }));
+    expect(other.stderr).toContain('the certificate is for blog.test');
     expect(await statusWith(await issue())).toMatchObject({ code: 0 });
     const { stderr } = await statusWith(await issue({ isExpired: true }));
     expect(stderr).toContain("refuses this command: this command's certificate expired");

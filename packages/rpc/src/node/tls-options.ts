@@ -17,6 +17,7 @@ import {
 } from '@konsul/runtime/internal';
 import { RpcError, refuseOption } from '../errors.js';
 import { withFault } from './dial-fault.js';
+import { checkPeerName, peerNamesRule } from './peer-names.js';
 
 /** A set of certificates and its key, all in PEM. */
 export interface TlsMaterial {
@@ -57,6 +58,11 @@ export interface TlsChecks {
    */
   readonly isServerNameVerified?: boolean;
   /**
+   * Both ends refuse a certificate that has none of these DNS names, whatever `isServerNameVerified` says.
+   * In `*.shop.example.com`, the star stands for one label. Default: no such check.
+   */
+  readonly peerNames?: readonly string[];
+  /**
    * The advice that ends the error about a certificate without the wanted name, for programs with a
    * setting of their own; empty for none. The default names `isServerNameVerified`.
    */
@@ -85,14 +91,14 @@ export interface TlsCredentials {
   /**
    * Checks that a peer's certificate belongs to a server of `datacenter`.
    *
-   * @returns the reason why it does not; undefined when it does, or when names are not verified.
+   * @returns the reason why it does not; undefined when it does, or when no name is verified.
    */
   serverObjection?(peer: TLSSocket, datacenter: string): string | undefined;
   /**
    * Checks that a peer's certificate does not belong to a server of a datacenter other than
-   * `datacenter`.
+   * `datacenter`, and that it has one of `peerNames`.
    *
-   * @returns the reason when it does; undefined otherwise, and when names are not verified.
+   * @returns the reason to refuse the peer, if there is one.
    */
   memberObjection?(peer: TLSSocket, datacenter: string): string | undefined;
   /** Whether a peer's certificate has the name `client.<datacenter>.<domain>`. */
@@ -119,6 +125,7 @@ const RULES: OptionRules<TlsTrust & TlsChecks> = {
     domain: option.text,
     minVersion: option.oneOf('TLSv1.2', 'TLSv1.3'),
     isServerNameVerified: option.flag,
+    peerNames: peerNamesRule,
     nameAdvice: option.rule('a string', (value) => typeof value === 'string'),
     isDiallerVerified: option.flag,
   },
@@ -159,14 +166,19 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
   const { isServerNameVerified = true, isDiallerVerified = true } = options;
   const listeners = new Set<() => void>();
   let loaded = load(options, minVersion);
-  const { nameAdvice = NAME_ADVICE } = options;
+  const { nameAdvice = NAME_ADVICE, peerNames } = options;
+  const checkListed = (peer: PeerCertificate): Error | undefined =>
+    peerNames && checkPeerName(peer, peerNames);
+  // The port decides about a peer without a trusted certificate.
+  const listObjection = (peer: TLSSocket): string | undefined =>
+    peerNames && peer.authorized ? checkListed(peer.getPeerCertificate())?.message : undefined;
   const checkName = (peer: PeerCertificate, datacenter: string): Error | undefined => {
     const error =
       datacenter === ''
         ? checkIsServer(peer, domain)
         : checkServerIdentity(serverNameOf(datacenter, domain), peer);
     if (error !== undefined && nameAdvice !== '') error.message += `; ${nameAdvice}`;
-    return error;
+    return error ?? checkListed(peer);
   };
 
   return {
@@ -178,12 +190,13 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
     },
     dialOptions(datacenter = '') {
       const base = { secureContext: loaded.context, rejectUnauthorized: true };
-      if (!isServerNameVerified) return { ...base, checkServerIdentity: () => undefined };
+      if (!isServerNameVerified)
+        return { ...base, checkServerIdentity: (_, peer) => checkListed(peer) };
       const named = datacenter === '' ? {} : { servername: serverNameOf(datacenter, domain) };
       return { ...base, ...named, checkServerIdentity: (_, peer) => checkName(peer, datacenter) };
     },
     serverObjection(peer, datacenter) {
-      if (!isServerNameVerified) return undefined;
+      if (!isServerNameVerified) return listObjection(peer);
       const certificate = peer.getPeerCertificate();
       const name = serverNameOf(datacenter, domain);
       if (!peer.authorized || certificate.subject === undefined)
@@ -191,13 +204,13 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
       return checkName(certificate, datacenter)?.message;
     },
     memberObjection(peer, datacenter) {
-      if (!isServerNameVerified || datacenter === '') return undefined;
+      if (!isServerNameVerified || datacenter === '') return listObjection(peer);
       const names = serverNamesOf(peer.getPeerCertificate(), domain);
       const own = serverNameOf(datacenter, domain).toLowerCase();
       const isForeign = names.length > 0 && !names.includes(own);
       return isForeign
         ? `a certificate for ${names.join(', ')} is none of "${datacenter}"`
-        : undefined;
+        : listObjection(peer);
     },
     isClientOf: (peer, datacenter) =>
       checkServerIdentity(`client.${datacenter}.${domain}`, peer.getPeerCertificate()) ===

@@ -4,7 +4,7 @@ import { systemLookup } from '@konsul/swim/internal';
 import { refuseOption } from '../../errors.js';
 import { type Host, hostOf, randomId } from '../../node/host.js';
 import { PeerResolver } from '../../node/peer-resolver.js';
-import { credentialsOf } from '../../node/tls.js';
+import { checkNames, credentialsOf } from '../../node/tls.js';
 import { Changes } from '../../node/waiting.js';
 import { checkedClientOptions, DEFAULT_PORT, peersOf } from '../../options.js';
 import type { WaitOptions } from '../../wait-options.js';
@@ -105,6 +105,7 @@ function connectionOf(options: ConnectOptions, host: Host, run: string): Connect
   const firstPort = Number(options.port ?? DEFAULT_PORT);
   const named = peersOf(options, firstPort);
   const peers = named.length > 0 ? named : [{ host: '127.0.0.1', port: firstPort }];
+  checkNames(options.tls);
   let credentials: TlsCredentials | undefined;
   return new Connection({
     clusterName,
