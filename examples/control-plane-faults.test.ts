@@ -94,7 +94,7 @@ async function keepsPromises(seed: number, plan: AnyFaultPlan): Promise<void> {
         args: ['config.json', region, address, 'data'],
         env: { CLUSTER_SECRET: region.repeat(32) },
         cwd: '/srv',
-        files: { 'config.json': JSON.stringify({ regions }) },
+        files: { 'config.json': JSON.stringify({ regions, tls: false }) },
       });
     }
     world.addNode('client', () => {});

@@ -17,7 +17,10 @@ const BODY_BYTES_MAX = 65_536;
 const ID_LENGTH_MAX = 256;
 const [, , configFile, region, host, directory] = process.argv;
 if (!directory) throw new Error('usage: node server.js CONFIG.json REGION ADDRESS DIRECTORY');
-/** `regions` has the addresses of each region's servers. The first region bootstraps the federation. */
+/**
+ * `regions` has the addresses of each region's servers. The first region bootstraps the federation.
+ * `tls` is the folder of the certificates, or false.
+ */
 const { regions, tls } = JSON.parse(readFileSync(configFile, 'utf8'));
 const names = Object.keys(regions);
 // The router finds servers in the gossip of two regions, also those of its own.

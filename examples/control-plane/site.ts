@@ -107,7 +107,6 @@ export async function startSite<Command, Answer>(options: SiteOptions<Command, A
   const server = await startFederatedServer({
     ...(datacenter === hub ? { mayRelay: () => true } : { hubs: [hub] }),
     ...rest,
-    refusesUnlinked: true,
     serving: replicator.serving,
     methods: [...(options.methods ?? []), ...replicator.methods, write],
   });

@@ -43,7 +43,7 @@ export interface FederatedServerOptions {
   readonly hubs?: readonly string[] | undefined;
   /**
    * If true, a caller that is neither of our own datacenter nor of a linked one gets the error
-   * `NOT_LINKED`. Only `tls` proves a caller's datacenter. Default false: the log warns once.
+   * `NOT_LINKED`. Only `tls` proves a caller's datacenter. Default true.
    */
   readonly refusesUnlinked?: boolean | undefined;
   /** The methods that this server answers, as for `createRpcServer`. */
@@ -57,9 +57,10 @@ export interface FederatedServerOptions {
   readonly exempt?: readonly string[];
   /**
    * From `createTlsCredentials`. With it, a handler's `call.peer.datacenter` is empty unless the caller's
-   * certificate names that datacenter. Without it, everybody who reaches the port can call and join.
+   * certificate names that datacenter. With `false`, everybody who reaches the port can call and join.
+   * Required unless the server is on loopback, or has `network`.
    */
-  readonly tls?: TlsCredentials | undefined;
+  readonly tls?: TlsCredentials | false | undefined;
   /** Options of each gossip pool, such as `tags` and `keyring`. The default `profile` is `wan`. */
   readonly gossip?: Pick<
     SerfOptions,
@@ -74,8 +75,8 @@ export interface FederatedServerOptions {
 }
 
 /**
- * A running server. Its `callAll` has a result for our own datacenter, each linked one, and each that
- * a hub has offered since the start. In the first 5 s of a link, calls wait for it.
+ * A running server. Its `callAll` has a result for our own datacenter, each linked one, each to which
+ * a hub says that it relays, and each that a hub has offered since the start. In the first 5 s of a link, calls wait for it.
  */
 export interface FederatedServer extends DatacenterCalls, AsyncDisposable {
   /** The address at which others reach this server. */
@@ -93,7 +94,7 @@ export interface FederatedServer extends DatacenterCalls, AsyncDisposable {
   link(datacenter: string, addresses?: readonly string[]): Promise<void>;
   /**
    * Removes an entry of this server's `peers`, if there is one. No further call goes over the link, and
-   * with `refusesUnlinked` none is accepted. Resolves when this server has left the gossip pool.
+   * none is accepted unless `refusesUnlinked` is false. Resolves when this server has left the gossip pool.
    * A datacenter behind a hub can call as long as the hub relays; after that, `callAll` leaves it out.
    */
   unlink(datacenter: string): Promise<void>;

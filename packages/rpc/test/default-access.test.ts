@@ -68,5 +68,10 @@ test.each([
   const tls = createTlsCredentials({ ...material, peerNames: ['server.dc1.consul'] });
   const { peer } = await cluster.server({}, { listener: { tls } });
   const opening = (await poolOf(dnsName)).open(peer, 'rpc');
-  expect(await opening.then(() => 'accepted', (error) => error.refusalCode)).toBe(result);
+  expect(
+    await opening.then(
+      () => 'accepted',
+      (error) => error.refusalCode,
+    ),
+  ).toBe(result);
 });

@@ -17,6 +17,7 @@ import {
 } from '@konsul/runtime/internal';
 import { refuseOption } from '../errors.js';
 import {
+  type CallLimits,
   type CallParts,
   callOverPool,
   type DatacenterCallOptions,
@@ -33,8 +34,8 @@ export interface CallAllOptions<Answer> extends DatacenterCallOptions {
   /** The time limit in each datacenter, in milliseconds; 0 for none. Default 10 s. */
   readonly timeoutMs?: number;
   /**
-   * The datacenters to call. Default: our own and all that the router knows, nearest first. Name them
-   * to get a result for one whose servers have all left, too.
+   * The datacenters to call. Default: our own and all that the router knows, nearest first; a
+   * federated server also asks its hubs for theirs. Name them to get a result for one whose servers have all left, too.
    */
   readonly datacenters?: readonly string[];
   /** Gets each result as soon as it is there, so that a hanging datacenter delays no other. */
@@ -121,6 +122,8 @@ const CALL_ALL: OptionNames = {
 interface DatacenterCallParts extends CallParts {
   /** The datacenters that `callAll` calls by default. */
   readonly datacenters: () => readonly string[];
+  /** Each promise gives further datacenters for `callAll`, and never rejects. */
+  readonly askHubs?: (limits: CallLimits) => readonly Promise<readonly string[]>[];
   /** Default: straight to a server of the datacenter. */
   readonly send?: (call: PooledCall) => Promise<Uint8Array>;
   readonly logger: Logger;
@@ -140,7 +143,7 @@ export function datacenterCalls(parts: DatacenterCallParts): DatacenterCalls {
     if ((options.datacenter ?? datacenter) !== datacenter) {
       refuseOption(`the option datacenter contradicts the first argument, "${datacenter}"`);
     }
-    return await prepare(method, value, options)(datacenter);
+    return await prepare(parts, method, value, options)(datacenter);
   }
 
   async function callAll(
@@ -154,50 +157,78 @@ export function datacenterCalls(parts: DatacenterCallParts): DatacenterCalls {
     check('datacenters', datacenters, option.texts);
     check('onResult', onResult, option.callback);
     const { timeoutMs = ALL_TIMEOUT_MS } = options;
-    const send = prepare(method, value, { ...options, timeoutMs });
+    const send = prepare(parts, method, value, { ...options, timeoutMs });
     // One listener serves all calls, since Node warns of a signal with more than ten.
     const cancellation = new Cancellation();
     const cancel = (): void => cancellation.abort();
     if (signal?.aborted === true) cancel();
     signal?.addEventListener('abort', cancel, { once: true });
     const report = async (result: DatacenterResult<unknown>): Promise<unknown> => onResult(result);
-    const results = [...new Set(datacenters)].map(async (datacenter) => {
-      const [settled] = await Promise.allSettled([send(datacenter, cancellation)]);
+    const endMs = parts.clock.nowMs() + timeoutMs;
+    const settle = async (datacenter: string): Promise<DatacenterResult<unknown>> => {
+      const deadlineMs = timeoutMs && Math.max(1, Math.round(endMs - parts.clock.nowMs()));
+      const [settled] = await Promise.allSettled([
+        send(datacenter, { deadlineMs, signal: cancellation }),
+      ]);
       const result = { datacenter, ...settled };
       report(result).catch((error: unknown) => parts.logger.error('onResult threw', { error }));
       return result;
-    });
-    return await Promise.all(results).finally(() => signal?.removeEventListener('abort', cancel));
-  }
-
-  /** Checks and encodes a call once. @returns a function that sends it to a datacenter. */
-  function prepare(method: AnyMethod, value: unknown, options: DatacenterCallOptions) {
-    const { pool } = parts;
-    if (pool === undefined) refuseOption('pool must be given to make calls; it is undefined');
-    const { name, body } = toRequest(method, value);
-    const isTyped = typeof method !== 'string';
-    const { isRepeatable = isTyped && method.isRepeatable } = options;
-    const deadlineMs = callTimeoutMs(options, refuseOption);
-    const metadata = callMetadata(options, refuseOption);
-    return async (datacenter: string, cancellation?: Cancellation): Promise<unknown> => {
-      const signal = cancellation ?? options.signal ?? options.cancellation;
-      const sent = {
-        datacenter,
-        method: name,
-        body,
-        metadata,
-        isRepeatable,
-        deadlineMs,
-        signal,
-        transfer: options,
-      };
-      const answer = await (parts.send?.(sent) ??
-        callOverPool({ router: parts.router, pool, clock: parts.clock }, sent));
-      return isTyped ? await method.decodeAnswer(answer) : answer;
     };
+    const results = new Map<string, Promise<DatacenterResult<unknown>>>();
+    const callEach = (names: readonly string[]): void => {
+      for (const name of names) if (!results.has(name)) results.set(name, settle(name));
+    };
+    callEach(datacenters);
+    if (options.datacenters === undefined) {
+      const answers = parts.askHubs?.({ deadlineMs: timeoutMs, signal: cancellation }) ?? [];
+      // Adverts may have come meanwhile, also from a hub that cannot answer.
+      await Promise.all(
+        answers.map(async (names) => callEach([...(await names), ...parts.datacenters()])),
+      );
+    }
+    return await Promise.all(results.values()).finally(() =>
+      signal?.removeEventListener('abort', cancel),
+    );
   }
 
   return { call, callAll } as DatacenterCalls;
+}
+
+/** Checks and encodes a call once. @returns a function that sends it to a datacenter. */
+function prepare(
+  parts: DatacenterCallParts,
+  method: AnyMethod,
+  value: unknown,
+  options: DatacenterCallOptions,
+) {
+  const { pool } = parts;
+  if (pool === undefined) refuseOption('pool must be given to make calls; it is undefined');
+  const { name, body } = toRequest(method, value);
+  const isTyped = typeof method !== 'string';
+  const { isRepeatable = isTyped && method.isRepeatable } = options;
+  const metadata = callMetadata(options, refuseOption);
+  const usual = {
+    deadlineMs: callTimeoutMs(options, refuseOption),
+    signal: options.signal ?? options.cancellation,
+  };
+  return async (
+    datacenter: string,
+    { deadlineMs, signal }: CallLimits = usual,
+  ): Promise<unknown> => {
+    const sent = {
+      datacenter,
+      method: name,
+      body,
+      metadata,
+      isRepeatable,
+      deadlineMs,
+      signal,
+      transfer: options,
+    };
+    const answer = await (parts.send?.(sent) ??
+      callOverPool({ router: parts.router, pool, peerOf: parts.peerOf, clock: parts.clock }, sent));
+    return isTyped ? await method.decodeAnswer(answer) : answer;
+  };
 }
 
 function check(name: string, value: unknown, rule: OptionRule): void {

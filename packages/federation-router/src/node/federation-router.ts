@@ -1,3 +1,4 @@
+import type { Peer } from '@konsul/rpc';
 import {
   type Clock,
   checkOptions,
@@ -25,7 +26,7 @@ import { ROUTER_EVENT_NAMES, type RouterEvents } from '../events.js';
 import { reportFault } from './core-fault.js';
 import { type DatacenterCalls, datacenterCalls } from './datacenter-calls.js';
 import { OpenPings } from './open-pings.js';
-import { type CallPool, pingOverPool } from './pooled-calls.js';
+import { type CallPool, peerAtAddress, pingOverPool } from './pooled-calls.js';
 import type { ReportingPing, Route, RouteFinder } from './route.js';
 
 export interface FederationRouterOptions {
@@ -39,6 +40,11 @@ export interface FederationRouterOptions {
   readonly ping?: ReportingPing;
   /** The connections for `call` and `callAll`, from `createConnectionPool` of `@konsul/rpc`. */
   readonly pool?: CallPool;
+  /**
+   * The `Peer` that `pool` dials for a server. Give it a `nodeName`, so that another process at the
+   * address gets no calls. Default: the server's endpoint, datacenter and `useTls`.
+   */
+  readonly peerOf?: (server: RouterServer) => Peer;
   /**
    * Keeps calling the same server of the own datacenter, for callers to which a move is costly. New
    * and restarted servers still get their share, and clearly nearer ones are preferred. Default false:
@@ -107,6 +113,7 @@ const RULES: OptionRules<FederationRouterOptions> = {
   optional: {
     ping: option.callback,
     pool: option.methods<CallPool>('call'),
+    peerOf: option.callback,
     isSticky: option.flag,
     config: option.group,
     clock: option.clock,
@@ -121,10 +128,10 @@ const RULES: OptionRules<FederationRouterOptions> = {
  */
 export function createFederationRouter(options: FederationRouterOptions): FederationRouter {
   checkOptions(options, RULES, refuseOption);
-  const { pool, clock = systemClock } = options;
+  const { pool, peerOf = peerAtAddress, clock = systemClock } = options;
   let excuse: IsDelayed | undefined;
   const isDelayed: IsDelayed = (...ping) => excuse?.(...ping) === true;
-  const pings = new OpenPings(options.ping ?? pingOverPool(pool), isDelayed, clock);
+  const pings = new OpenPings(options.ping ?? pingOverPool(pool, peerOf), isDelayed, clock);
   const { logger, metrics } = hostOutputs(options);
   const events = createEventHub<RouterEvents>(logger, ROUTER_EVENT_NAMES);
   const distances = new Map<string, SecondsTo>();
@@ -201,7 +208,10 @@ export function createFederationRouter(options: FederationRouterOptions): Federa
     [Symbol.asyncDispose]: async () => driver.stop(),
   };
   const datacenters = router.datacentersByDistance;
-  return Object.assign(router, datacenterCalls({ router, datacenters, pool, clock, logger }));
+  return Object.assign(
+    router,
+    datacenterCalls({ router, datacenters, pool, peerOf, clock, logger }),
+  );
 }
 
 interface RouteParts {

@@ -24,6 +24,9 @@ import {
 /** The part of a connection pool that the router needs; any `ConnectionPool` of `@konsul/rpc` has it. */
 export type CallPool = Pick<ConnectionPool, 'call'>;
 
+/** Turns a server into the address and the identity that a pool demands of it. */
+export type PeerOf = (server: RouterServer) => Peer;
+
 /** The options of `router.call`. */
 export interface DatacenterCallOptions extends TransferOptions {
   /**
@@ -52,6 +55,8 @@ export interface PooledCall {
   readonly metadata: CallMetadata | undefined;
 }
 
+export type CallLimits = Pick<PooledCall, 'deadlineMs' | 'signal'>;
+
 /** The router regards a server as silent after this time. */
 const PING_DEADLINE_MS = 3000;
 const NOTHING = new Uint8Array(0);
@@ -71,12 +76,13 @@ const FINAL: ReadonlySet<RpcErrorCode> = new Set<RpcErrorCode>([
 export interface CallParts {
   readonly router: RouteFinder;
   readonly pool: CallPool | undefined;
+  readonly peerOf: PeerOf;
   readonly clock: Clock;
 }
 
 /** Calls a method of some server in a datacenter over the connections of a pool. */
 export async function callOverPool(
-  { router, pool, clock }: CallParts & { readonly pool: CallPool },
+  { router, pool, peerOf, clock }: CallParts & { readonly pool: CallPool },
   { datacenter, method, body, metadata, isRepeatable, deadlineMs, signal, transfer }: PooledCall,
 ): Promise<Uint8Array> {
   const { isExtendedByProgress, isUnordered } = transfer;
@@ -112,6 +118,11 @@ export async function callOverPool(
         isRpcError(error, 'UNKNOWN_METHOD') ? send(method) : Promise.reject(error),
       );
     },
+    // A dead server and its successor may be listed at one address, and only one of them is accepted.
+    placeOf: (server) => {
+      const { host, port, nodeName = '' } = peerOf(server);
+      return `${host} ${port} ${nodeName}`;
+    },
     judge: outcomeOf,
     isNotServing: isNotServingError,
     cancellation: signal,
@@ -123,7 +134,7 @@ export async function callOverPool(
  * Pings a server with a call. Any answer proves that it is alive, even the error that it has no
  * such method.
  */
-export function pingOverPool(pool: CallPool | undefined): ServingPing {
+export function pingOverPool(pool: CallPool | undefined, peerOf: PeerOf): ServingPing {
   if (pool === undefined)
     refuseOption('ping must be a function if there is no pool; it is undefined');
   return async (server) => {
@@ -141,7 +152,8 @@ export function pingOverPool(pool: CallPool | undefined): ServingPing {
   };
 }
 
-function peerOf({ endpoint, datacenter, useTls }: RouterServer): Peer {
+/** Accepts any process of the server's datacenter at its address. */
+export function peerAtAddress({ endpoint, datacenter, useTls }: RouterServer): Peer {
   return { ...endpoint, datacenter, ...(useTls === undefined ? {} : { useTls }) };
 }
 

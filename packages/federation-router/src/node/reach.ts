@@ -33,8 +33,9 @@ import type { RouteChange } from '../core/route-table.js';
 import { refuseOption } from '../errors.js';
 import { decodeHeartbeat, encodeHeartbeat, type Heartbeat } from '../wire/adverts.js';
 import { reportFault } from './core-fault.js';
-import type { FederationRouter } from './federation-router.js';
+import type { FederationRouter, FederationRouterOptions } from './federation-router.js';
 import { watchLeftOut } from './left-out-watch.js';
+import { peerAtAddress } from './pooled-calls.js';
 
 /** The RPC method of the heartbeats. Serve it with {@link Reach.answer}. */
 export const REACH_METHOD = 'konsul.reach';
@@ -57,6 +58,8 @@ export interface ReachOptions {
   >;
   /** The connections for the heartbeats, from `createConnectionPool` of `@konsul/rpc`. */
   readonly pool: Pick<ConnectionPool, 'call' | 'renew' | 'contactWith' | 'traffic'>;
+  /** The router's option `peerOf`, if it has one, so that heartbeats use the connections of calls. */
+  readonly peerOf?: FederationRouterOptions['peerOf'];
   /** This server's port. With it, routes also hold during transfers that the other side has begun. */
   readonly listener?: Pick<PortListener, 'traffic'>;
   /**
@@ -133,6 +136,7 @@ const RULES: OptionRules<ReachOptions> = {
   },
   optional: {
     listener: option.methods<NonNullable<ReachOptions['listener']>>(),
+    peerOf: option.callback,
     mayRelay: option.callback,
     isDirectOnly: option.callback,
     policyVersion: option.callback,
@@ -283,8 +287,8 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
   }
 
   #peerOf({ server }: Neighbour): Peer {
-    const { datacenter, endpoint, useTls = this.#options.useTls } = server;
-    return { ...endpoint, datacenter, ...(useTls === undefined ? {} : { useTls }) };
+    const { peerOf = peerAtAddress, useTls } = this.#options;
+    return useTls === undefined ? peerOf(server) : { useTls, ...peerOf(server) };
   }
 
   #readLink(neighbour: Neighbour): LinkReading {

@@ -55,6 +55,8 @@ export interface RoutedCallOptions<Answer> {
   readonly isLongPoll?: boolean;
   /** Whether a server can take this call. Default: every server can. */
   readonly canTake?: ((server: RouterServer) => boolean) | undefined;
+  /** Servers with the same result count as one, which a call tries once. Default: the address. */
+  readonly placeOf?: (server: RouterServer) => string;
   /** Called when a server fails the call or falls silent, also if there is no other to try. */
   readonly onFailover?: (() => void) | undefined;
   /** Abort it to give up the call. */

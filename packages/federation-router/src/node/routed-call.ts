@@ -80,6 +80,7 @@ class RoutedCall<Answer> {
   readonly #settle: Settle<Answer>;
   readonly #signal: CancelSignal | undefined;
   readonly #open = new Set<OpenAttempt>();
+  readonly #placeOf: (server: RouterServer) => string;
   readonly #tried = new Set<string>();
   readonly #onAbort = (): void => {
     for (const { cancellation } of this.#open) cancellation.abort();
@@ -91,6 +92,7 @@ class RoutedCall<Answer> {
 
   constructor(options: RoutedCallOptions<Answer>, settle: Settle<Answer>) {
     this.#options = options;
+    this.#placeOf = options.placeOf ?? addressOf;
     this.#settle = settle;
     this.#signal = options.signal ?? options.cancellation;
   }
@@ -111,7 +113,7 @@ class RoutedCall<Answer> {
     try {
       const isTried = (server: RouterServer): boolean =>
         this.#tried.size >= ATTEMPT_COUNT_MAX ||
-        this.#tried.has(placeOf(server)) ||
+        this.#tried.has(this.#placeOf(server)) ||
         !canTake(server);
       const route = router.findRoute(datacenter, { isTried });
       // The search may still find a server. A write could not move there, so it lets itself be refused.
@@ -134,8 +136,8 @@ class RoutedCall<Answer> {
   /** The route to a server, unless it has left or cannot take this call. */
   #routeTo(server: RouterServer): Route | undefined {
     const { router, datacenter, canTake = () => true } = this.#options;
-    const place = placeOf(server);
-    const isTried = (one: RouterServer): boolean => placeOf(one) !== place || !canTake(one);
+    const place = this.#placeOf(server);
+    const isTried = (one: RouterServer): boolean => this.#placeOf(one) !== place || !canTake(one);
     try {
       return router.findRoute(datacenter, { isTried });
     } catch {
@@ -145,7 +147,7 @@ class RoutedCall<Answer> {
 
   #attempt(route: Route, isLastResort: boolean): void {
     const paceMs = this.#tried.size === 0 ? FIRST_PACE_MS : NEXT_PACE_MS;
-    this.#tried.add(placeOf(route.server));
+    this.#tried.add(this.#placeOf(route.server));
     const cancellation = new Cancellation();
     const attempt: OpenAttempt = {
       route,
@@ -238,7 +240,7 @@ class RoutedCall<Answer> {
    */
   #warnWaitingCalls({ route }: OpenAttempt): void {
     const { router, isRefusable } = this.#options;
-    if (isRefusable) pingWatchedServer(router, placeOf(route.server));
+    if (isRefusable) pingWatchedServer(router, this.#placeOf(route.server));
   }
 
   /**
@@ -249,7 +251,7 @@ class RoutedCall<Answer> {
     const { router, clock } = this.#options;
     const { route } = attempt;
     attempt.cancelTimer = watchServer(
-      { router, clock, route, place: placeOf(route.server) },
+      { router, clock, route, place: this.#placeOf(route.server) },
       {
         onSilent: () => {
           if (!this.#waitsForTransfer(attempt)) this.#tryNext();
@@ -285,7 +287,7 @@ class RoutedCall<Answer> {
       if (!this.#open.has(attempt)) return;
       this.#close(attempt);
       this.#refuser = attempt.route;
-      const isNew = other !== undefined && !this.#tried.has(placeOf(other));
+      const isNew = other !== undefined && !this.#tried.has(this.#placeOf(other));
       const route = isNew && this.#tried.size < ATTEMPT_COUNT_MAX && this.#routeTo(other);
       if (route) this.#attempt(route, false);
       else this.#returnToRefuser();
@@ -351,6 +353,6 @@ async function findServing(route: Route): Promise<RouterServer | undefined> {
 }
 
 /** Identifies a server by its address, since several areas may know the same server. */
-function placeOf({ endpoint }: RouterServer): string {
+function addressOf({ endpoint }: RouterServer): string {
   return `${endpoint.host} ${endpoint.port}`;
 }

@@ -27,4 +27,25 @@ export const mistakes = [
     replacement: '      isRepeatable: true,\n      deadlineMs,',
     test: 'test/safety/hubs.test.ts',
   },
+  {
+    name: 'an unlinked datacenter is served by default',
+    file: 'node/server/methods.ts',
+    text: 'refusesUnlinked = true',
+    replacement: 'refusesUnlinked = false',
+    test: 'test/safety/hubs.test.ts',
+  },
+  {
+    name: "any server at a member's address gets its calls",
+    file: 'node/server/named-peer.ts',
+    text: ', nodeName: name.slice(0, -datacenter.length - 1)',
+    replacement: '',
+    test: 'test/safety/reused-address.test.ts',
+  },
+  {
+    name: 'callAll asks no hub',
+    file: 'node/datacenter-calls.ts',
+    text: 'options.datacenters === undefined',
+    replacement: 'false',
+    test: 'test/safety/call-all.test.ts',
+  },
 ];

@@ -1,64 +1,6 @@
-import { defineMethod, methodError } from '@konsul/rpc';
-import { type Metrics, silentLogger, silentMetrics } from '@konsul/runtime';
-import { World } from '@konsul/simulation';
+import { type Metrics, silentMetrics } from '@konsul/runtime';
 import { expect, test, vi } from 'vitest';
-import {
-  type FederatedServer,
-  type FederatedServerOptions,
-  startFederatedServer,
-} from '../../src/index.js';
-
-const who = defineMethod({ name: 'who' });
-const fail = defineMethod({ name: 'fail' });
-const hang = defineMethod({ name: 'hang' });
-const NAMES = ['hub', 'hub2', 'hub3', 'east', 'west', 'spare', 'west2'];
-const hostOf = (name: string): string => `10.0.0.${NAMES.indexOf(name) + 1}`;
-const addressOf = (name: string): string => `${hostOf(name)}:8300`;
-const SPOKE = { peers: { hub: [addressOf('hub')] }, hubs: ['hub'] };
-const HUB = { peers: { east: [], west: [] }, mayRelay: () => true };
-
-/** A server's datacenter is its name without a digit. */
-function network(all: Record<string, Partial<FederatedServerOptions>>, seed = 1) {
-  const world = new World({ seed });
-  const servers = new Map<string, FederatedServer>();
-  const hung: AbortSignal[] = [];
-  const methods = [
-    who.handle((_, { origin, peer, method, metadata }) => ({
-      origin,
-      peer: peer.datacenter,
-      method,
-      metadata,
-    })),
-    fail.handle((isNotRun) =>
-      Promise.reject(methodError('MINE', 'no', { isNotRun: isNotRun === true })),
-    ),
-    hang.handle((_, { signal }) => new Promise(() => hung.push(signal))),
-  ];
-  for (const [name, options] of Object.entries(all)) {
-    const bind = { host: hostOf(name), port: 8300 };
-    const usual = { datacenter: name.replace(/\d/, ''), name, bind, peers: {}, methods };
-    world.addNode(
-      name,
-      async ({ network, clock, rng }) => {
-        servers.set(
-          name,
-          await startFederatedServer({ network, clock, rng, ...usual, ...options }),
-        );
-      },
-      { address: bind.host },
-    );
-  }
-  const at = (name: string): FederatedServer => servers.get(name) ?? expect.unreachable();
-  const wait = (ms: number) => world.runAsync(world.clock.nowMs() + ms);
-  /** The result, or the error. */
-  const end = (work: Promise<unknown>) =>
-    world.complete(
-      work.catch((error: unknown) => error),
-      60_000,
-    );
-  const ask = (from: string, to: string) => end(at(from).call(to, who, 0));
-  return { world, at, wait, end, ask, hung };
-}
+import { addressOf, fail, HUB, hang, network, SPOKE, who } from './federation.js';
 
 test('a hub relays from the first call on, with the origin, metadata, errors and time limit', async () => {
   const serving = () => 'not-serving' as const;
@@ -182,6 +124,8 @@ test('callAll reports a lost datacenter behind a hub, until it is unlinked', asy
     { datacenter: 'west', reason: { code: 'DATACENTER_UNREACHABLE' } },
   ]);
   await end(at('east').unlink('west'));
+  expect(await end(at('east').callAll(who, 0))).toHaveLength(3);
+  await end(at('hub').unlink('west'));
   expect(await end(at('east').callAll(who, 0))).toHaveLength(2);
 });
 
@@ -205,12 +149,11 @@ test('a hub links no datacenter whose name a route cannot hold', async () => {
   expect(String(await end(at('hub').link('a'.repeat(64))))).toContain('with mayRelay or hubs');
 });
 
-test.each([true, false])(
+test.each([undefined, false])(
   'links change while a server runs; refusesUnlinked: %s',
   async (refusesUnlinked) => {
-    const warn = vi.fn();
     const { at, wait, end, ask } = network({
-      hub: { refusesUnlinked, logger: { ...silentLogger, warn } },
+      hub: { refusesUnlinked },
       east: { peers: SPOKE.peers },
     });
     await wait(0);
@@ -232,11 +175,16 @@ test.each([true, false])(
         at('east').pool.call({ datacenter: 'hub', ...hub.endpoint }, who, 0),
       );
       expect(result).toMatchObject(
-        refusesUnlinked ? { remote: { code: 'NOT_LINKED' } } : { origin: 'east' },
+        refusesUnlinked === false
+          ? { origin: 'east' }
+          : {
+              remote: {
+                code: 'NOT_LINKED',
+                message: expect.stringContaining('refusesUnlinked: false'),
+              },
+            },
       );
     }
-    const warnings = warn.mock.calls.filter(([text]) => text.includes('outside of peers'));
-    expect(warnings).toHaveLength(refusesUnlinked ? 0 : 1);
 
     await end(Promise.all([unlinked, hub.link('east')]));
     expect(await ask('hub', 'east')).toMatchObject({ origin: 'hub' });

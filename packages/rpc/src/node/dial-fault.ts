@@ -5,6 +5,8 @@
 export type DialFault =
   /** The peer names another datacenter than the wanted one. */
   | 'OTHER_DATACENTER'
+  /** The peer has another node name than the wanted one. */
+  | 'OTHER_NODE'
   /** The peer has shown no certificate of our authorities. */
   | 'UNTRUSTED_CERTIFICATE'
   /** The peer's certificate is trusted, but is not that of a server of its datacenter. */

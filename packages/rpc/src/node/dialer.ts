@@ -52,6 +52,11 @@ export interface Peer extends Endpoint {
    */
   readonly datacenters?: readonly string[];
   /**
+   * The peer's `identity.nodeName`. A process with another one, which may have taken over the address,
+   * is refused. Certificates do not prove this name. Default: any.
+   */
+  readonly nodeName?: string;
+  /**
    * False dials without TLS even if certificates are configured; a pool still uses them if the peer
    * requires TLS. Default true.
    */
@@ -275,7 +280,7 @@ class Dial {
   /** The error if this side does not accept the peer that has answered. */
   #refusal(ack: PeerIdentity): RpcError | undefined {
     const { tls, peer, identity } = this.#options;
-    const { datacenter, datacenters } = peer;
+    const { datacenter, datacenters, nodeName = ack.nodeName } = peer;
     const refuse = (fault: DialFault, reason: string): RpcError =>
       this.#dialError(withFault(new Error(reason), fault));
     const expected = datacenter === undefined ? datacenters : [datacenter];
@@ -283,6 +288,8 @@ class Dial {
       const reason = `peer is in datacenter "${ack.datacenter}", not in "${expected.join('" or "')}"`;
       return refuse('OTHER_DATACENTER', reason);
     }
+    if (ack.nodeName !== nodeName)
+      return refuse('OTHER_NODE', `peer is the node "${ack.nodeName}", not "${nodeName}"`);
     if (!(this.#socket instanceof TLSSocket)) return undefined;
     const isOwnHandshake = this.#socket !== this.#raw;
     // If the peer opened this connection, our listener may have accepted the peer without a

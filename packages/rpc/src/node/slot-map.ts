@@ -73,7 +73,7 @@ export class SlotMap<T extends PoolableConnection> {
  * the same one.
  */
 export function peerKey(peer: Peer): string {
-  const { name = '', datacenter = '', datacenters = [], gateways = [] } = peer;
+  const { name = '', nodeName = '', datacenter = '', datacenters = [], gateways = [] } = peer;
   const through = gateways.map(formatEndpoint).join();
-  return [formatEndpoint(peer), name, datacenter, datacenters.join(), through].join('|');
+  return [formatEndpoint(peer), name, nodeName, datacenter, datacenters.join(), through].join('|');
 }

@@ -66,7 +66,7 @@ function parse(text: string): Partial<Record<keyof Envelope, unknown>> {
   }
 }
 
-function isName(value: unknown): value is string {
+export function isName(value: unknown): value is string {
   return typeof value === 'string' && DATACENTER_NAME.test(value);
 }
 

@@ -5,11 +5,12 @@ import { LAST_RESORT_PREFIX, mapOf, servingMethods } from '../serving-methods.js
 import { RELAY_PREFIX, RELAYED_PREFIX, unwrap, wrapError } from './envelope.js';
 import type { Links } from './links.js';
 import type { ServerParts } from './parts.js';
+import { decodeNames, encodeNames, TARGETS_METHOD } from './relay-targets.js';
 import type { Routes } from './routes.js';
 import { LINK_METHOD } from './stay-joined.js';
 
-/** Without TLS, callers can invent any number of names. */
-const WARNING_COUNT_MAX = 100;
+/** A hub waits at most this long for its own hubs. */
+const FURTHER_HUBS_MS_MAX = 5_000;
 
 /** The program's methods and those of links and relays, behind the checks of the caller. */
 export function serverMethods(
@@ -17,18 +18,14 @@ export function serverMethods(
   links: Links,
   routes: Routes,
 ): ReadonlyMap<string, MethodHandler> {
-  const { datacenter: own, methods, serving, exempt = [], refusesUnlinked } = options;
+  const { datacenter: own, methods, serving, exempt = [], refusesUnlinked = true } = options;
   const given = 'get' in methods ? methods : mapOf(methods);
   const handlers = serving ? servingMethods(given, serving, [REACH_METHOD, ...exempt]) : given;
-  const warned = new Set<string>();
 
-  function checkLinked({ peer: { datacenter }, method }: CallContext): void {
-    if (datacenter === own || links.areas.has(datacenter)) return;
-    if (refusesUnlinked) refuseUnlinked(own, datacenter);
-    if (warned.has(datacenter) || warned.size >= WARNING_COUNT_MAX) return;
-    warned.add(datacenter);
-    const cure = 'link its datacenter, or set refusesUnlinked';
-    host.logger.warn('a caller outside of peers is served', { datacenter, method, cure });
+  function checkLinked({ peer: { datacenter } }: CallContext): void {
+    if (!refusesUnlinked || datacenter === own || links.areas.has(datacenter)) return;
+    const cure = `give the caller the datacenter "${own}" or a linked one, or start the server with refusesUnlinked: false`;
+    refuse('NOT_LINKED', `${noLinkText(own, datacenter)}; ${cure}`);
   }
 
   /** Only a hub may speak for another datacenter. */
@@ -95,6 +92,12 @@ export function serverMethods(
   function find(name: string): MethodHandler | undefined {
     const { reach } = routes;
     if (name === LINK_METHOD) return ({ peer }) => links.stateOf(peer);
+    if (name === TARGETS_METHOD) {
+      return (call, body) =>
+        links.areas.has(call.peer.datacenter)
+          ? answerTargets(own, routes, call, body)
+          : refuseUnlinked(own, call.peer.datacenter);
+    }
     if (name === REACH_METHOD && reach !== undefined) {
       return ({ peer }, body) =>
         links.areas.has(peer.datacenter)
@@ -111,9 +114,30 @@ export function serverMethods(
   return Object.assign(new Map<string, MethodHandler>(), { get: find });
 }
 
+async function answerTargets(
+  own: string,
+  routes: Routes,
+  call: CallContext,
+  body: Uint8Array,
+): Promise<Uint8Array> {
+  const from = call.peer.datacenter;
+  // A silent hub further on must leave time for this answer.
+  const halfMs = Math.ceil(call.deadlineMs / 2) || FURTHER_HUBS_MS_MAX;
+  const limits = { deadlineMs: Math.min(halfMs, FURTHER_HUBS_MS_MAX), signal: call.cancellation };
+  const further = await Promise.all(routes.askHubs(limits, [from, ...decodeNames(body)]));
+  const known = new Set([...routes.datacenters(), ...further.flat()]);
+  return encodeNames(
+    [...known].filter((to) => to !== own && to !== from && routes.mayRelay(from, to)),
+  );
+}
+
 function refuseUnlinked(own: string, datacenter: string): never {
+  refuse('NOT_LINKED', noLinkText(own, datacenter));
+}
+
+function noLinkText(own: string, datacenter: string): string {
   const caller = datacenter === '' ? 'a caller without a proven datacenter' : `"${datacenter}"`;
-  refuse('NOT_LINKED', `"${own}" has no link with ${caller}`);
+  return `"${own}" has no link with ${caller}`;
 }
 
 function refuse(code: string, message: string): never {

@@ -14,6 +14,11 @@ import type { FederatedServerOptions } from '../../federated-server.js';
 
 const GOSSIP_KEYS = ['tags', 'profile', 'tuning', 'swim', 'keyring', 'lookup'];
 const WILDCARDS = ['0.0.0.0', '::'];
+const LOOPBACK = /^(127(\.\d+){3}|::1|localhost)$/i;
+const TLS_MISSING =
+  'tls is missing, and other machines can reach this server. ' +
+  'Add tls: createTlsCredentials({ certificatePem, privateKeyPem, authorityPem }), with a CA that no other federation uses. ' +
+  'Or add tls: false, so that everybody who reaches the port can call and join, as in 0.10';
 
 /** A member's datacenter is the part of its name after the last dot. */
 const datacenterRule: OptionRule = option.rule(
@@ -82,6 +87,9 @@ export function readOptions(given: FederatedServerOptions): FederatedServerOptio
   if (advertise === undefined && isIP(bind.host) === 0) {
     refuseOption(`bind.host must be an IP address unless advertise is given; it is "${bind.host}"`);
   }
+  const isLocal = [bind, advertise ?? bind].every(({ host }) => LOOPBACK.test(host));
+  if (!isLocal && options.network === undefined && options.tls !== false && !options.tls)
+    refuseOption(TLS_MISSING);
   for (const [key, value] of Object.entries(gossip)) {
     if (value !== undefined && !GOSSIP_KEYS.includes(key)) {
       refuseOption(unknownOption(`gossip.${key}`, GOSSIP_KEYS));

@@ -2,12 +2,14 @@ import { datacenterOfMember } from '@konsul/area-transport/internal';
 import { isRpcError, type TypedConnectionPool } from '@konsul/rpc';
 import {
   type Clock,
+  errorCodesOf,
   formatEndpoint,
   type Logger,
   labelBody,
   wantsLabels,
 } from '@konsul/runtime/internal';
 import { isSerfError, type Serf, type SerfMember } from '@konsul/serf';
+import { namedPeerOf } from './named-peer.js';
 
 /** Asks a server whether it lists the caller in their gossip pool. The answer is a {@link LinkState}. */
 export const LINK_METHOD = 'konsul.link';
@@ -76,7 +78,7 @@ export function rejoinRestarted(target: JoinTarget, pool: TypedConnectionPool): 
   const schedules = new Map<string, { dueAtMs: number; missCount: number }>();
 
   async function ask(member: SerfMember): Promise<CheckResult> {
-    const peer = { datacenter, ...member.endpoint };
+    const peer = namedPeerOf({ name: member.name, datacenter, endpoint: member.endpoint });
     try {
       const options = { timeoutMs: CHECK_TIMEOUT_MS, isUnordered: true };
       const body = new Uint8Array(0);
@@ -85,9 +87,12 @@ export function rejoinRestarted(target: JoinTarget, pool: TypedConnectionPool): 
       if (state === 'unlinked') return 'missed';
       if (state === 'unlisted' || !isAlive(member))
         await serf.join([formatEndpoint(member.endpoint)]);
-      // Another server may have taken the address for good.
       return isAlive(serf.member(member.name) ?? member) ? 'answered' : 'missed';
     } catch (error) {
+      // A server with a new name counts only at an address that the program has listed.
+      const address = formatEndpoint(member.endpoint);
+      if (errorCodesOf(error).includes('OTHER_NODE'))
+        return addresses.includes(address) ? await join(address) : 'missed';
       // A machine that lost its power has not closed its connections.
       if (isRpcError(error, 'DEADLINE_EXCEEDED')) await pool.renew(peer);
       return isRpcError(error, 'UNKNOWN_METHOD') ? 'ask-rarely' : 'missed';
