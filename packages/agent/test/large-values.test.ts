@@ -66,6 +66,7 @@ class Site {
       datacenter,
       store,
       peers: peers.of(datacenter),
+      mayJoin: () => true,
       config: { beatIntervalMs: 100, pullIntervalMs: 0 },
       rng: seededRng(datacenter.charCodeAt(2)),
     });

@@ -8,6 +8,12 @@ export interface ReplicatorGroup {
   read<Result>(query: () => Result, options?: { signal?: AbortSignal }): Promise<Awaited<Result>>;
   /** Runs `task` each time this server becomes the leader, and aborts its signal when that ends. */
   whileLeader(task: (signal: AbortSignal) => unknown): () => void;
+  /**
+   * Whether this server's data comes from a backup, also after a restart, until `finishRestore` is called.
+   * The store's `view` then waits as with the option `isRestored`.
+   */
+  isRestorePending?(): boolean;
+  finishRestore?(): Promise<void>;
 }
 
 /** A server that calls other datacenters, as `startFederatedServer` of `@konsul/federation-router` returns it. */
@@ -28,8 +34,8 @@ export interface GroupReplicatorOptions
   readonly store: ReplicatedStore;
   readonly group: ReplicatorGroup;
   /**
-   * Set it while the group starts from a backup, which looks like a complete copy. The store's `view`
-   * then waits until a secondary has caught up with the primary, and a primary with every member.
+   * Set it if the group starts from old data and cannot tell, as from a copy of its disks. Such data looks
+   * like a complete copy. The store's `view` then waits until a secondary has caught up with the primary, and a primary with every member.
    */
   readonly isRestored?: boolean | undefined;
 }

@@ -25,11 +25,11 @@ export type {
 } from './group-replicator.js';
 export { createGroupReplicator } from './node/group-replicator.js';
 export { readLetter, writeLetter } from './node/letters.js';
+export type { StoreEntry, StoreMachine } from './node/logged-state.js';
 export type { Handler } from './node/memory-peers.js';
 export { MemoryPeers } from './node/memory-peers.js';
 export { MemoryStore } from './node/memory-store.js';
 export type { JoinPreview, KeyList } from './node/preview.js';
-export type { StoreEntry, StoreMachine } from './node/replicated-store.js';
 export { ReplicatedStore } from './node/replicated-store.js';
 export { createReplicator } from './node/replicator.js';
 export type { Route } from './node/seal.js';

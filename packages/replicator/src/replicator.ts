@@ -11,13 +11,14 @@ import type {
 } from './core/index.js';
 import type { ReplicatorEvents } from './events.js';
 import type { JoinPreview } from './node/preview.js';
+import type { ReplicatedStore } from './node/replicated-store.js';
 import type { ElectionHost, Peers, ReplicationTarget } from './store.js';
 
 export interface ReplicatorOptions {
   /** The name of this datacenter. */
   readonly datacenter: string;
   /** The data of this datacenter. It must have applied its whole log before the replicator starts. */
-  readonly store: ReplicationTarget;
+  readonly store: ReplicationTarget | ReplicatedStore;
   /** The connections to the other datacenters. */
   readonly peers: Peers;
   /** Settings that differ from `defaultReplicatorConfig`. */
@@ -36,9 +37,9 @@ export interface ReplicatorOptions {
   readonly isJoinExplicit?: boolean;
   /**
    * Whether a datacenter may join, or preview a join. Either gives it all data. Set it in every
-   * datacenter. An error counts as a refusal. Default: every caller may, and the log warns.
+   * datacenter. An error counts as a refusal.
    */
-  readonly mayJoin?: (datacenter: string) => boolean | Promise<boolean>;
+  readonly mayJoin: (datacenter: string) => boolean | Promise<boolean>;
   /**
    * The datacenter that founds the federation; the others join it in the background. It founds only
    * once all others of `peers.datacenters()` have said that they have no federation, so the option is
@@ -63,7 +64,14 @@ export interface ReplicatorOptions {
    */
   readonly mayBatch?: (key: string) => boolean;
   /** Lets this datacenter take part in elections of the primary. Default: it ignores them. */
-  readonly elections?: ElectionHost;
+  readonly elections?: ElectionHost & {
+    /**
+     * When `write` and `set` resolve. With `'durable'`, once a majority of the datacenters holds the write,
+     * so that no election loses it. That takes a round trip, and fails while that majority still copies.
+     * With `'primary'`, at once: the write is set aside if the primary is replaced before others have it.
+     */
+    readonly acknowledgement: 'durable' | 'primary';
+  };
   readonly clock?: Clock;
   readonly rng?: Rng;
   readonly logger?: Logger;
@@ -100,8 +108,9 @@ export interface Replicator extends EventSource<ReplicatorEvents>, AsyncDisposab
   /**
    * Writes global data, and resolves with the version that the written items got. Rejects with
    * `REFUSED` if this datacenter is not a primary that accepts writes, or if a condition is not
-   * met. Rejects with `UNREACHABLE` if an elected primary lost its lease while it wrote, and with
-   * `INVALID_CONFIG` for a malformed operation.
+   * met. Rejects with `UNREACHABLE` if an elected primary lost its lease while it wrote, or if a write
+   * that must be durable reaches no majority within `callTimeoutMs`; the write may then stay or be lost.
+   * Rejects with `INVALID_CONFIG` for a malformed operation.
    *
    * @param options - a write with the `id` of an earlier one changes nothing, and resolves as that did.
    */

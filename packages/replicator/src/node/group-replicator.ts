@@ -14,7 +14,8 @@ import type {
 import type { PacingReplicator } from '../replicator.js';
 import type { Peers } from '../store.js';
 import type { ReplicatedStore } from './replicated-store.js';
-import { createReplicator, REPLICATOR_RULES } from './replicator.js';
+import { createReplicator } from './replicator.js';
+import { REPLICATOR_RULES } from './replicator-options.js';
 
 const RETRY_MS = 1_000;
 const CATCH_UP_POLL_MS = 200;
@@ -40,7 +41,7 @@ const VERSIONS = defineMethod({ name: 'versions', isRepeatable: true });
  * ```ts
  * const replicator = createGroupReplicator({ datacenter, store, group, initialPrimary, mayJoin });
  * const { methods, serving } = replicator;
- * replicator.start(await startFederatedServer({ datacenter, name, bind, peers, methods, serving }));
+ * replicator.start(await startFederatedServer({ datacenter, name, bind, peers, tls, methods, serving }));
  * ```
  */
 export function createGroupReplicator(options: GroupReplicatorOptions): GroupReplicator {
@@ -75,7 +76,10 @@ export function createGroupReplicator(options: GroupReplicatorOptions): GroupRep
     while (!signal.aborted) {
       try {
         await group.read(() => undefined, { signal });
-        if (isRestored === true) await catchUp(options, server, signal);
+        if (isRestored === true || group.isRestorePending?.() === true) {
+          await catchUp(options, server, signal);
+          await group.finishRestore?.();
+        }
         return store.markReplayed();
       } catch (error) {
         if (!signal.aborted) logger.warn('this server is not ready; trying again', { error });
@@ -115,7 +119,8 @@ function checkGroupOptions(options: GroupReplicatorOptions): void {
   const { hasFollowed: _, ...optional } = REPLICATOR_RULES.optional;
   const required = {
     datacenter: option.text,
-    store: option.methods<ReplicatedStore>('commit', 'markReplayed'),
+    store: option.methods<ReplicatedStore>('markReplayed'),
+    mayJoin: REPLICATOR_RULES.required.mayJoin,
     group: option.methods<ReplicatorGroup>('read', 'whileLeader'),
   };
   const rules = { required, optional: { ...optional, isRestored: option.flag } };

@@ -4,13 +4,8 @@ import type { OccasionalLog } from '@konsul/runtime/internal';
 export type JoinGuard = (datacenter: string) => boolean | Promise<boolean>;
 
 /** Wraps the host's `mayJoin`. An error of it counts as a refusal. */
-export function joinGuard(mayJoin: JoinGuard | undefined, log: OccasionalLog): JoinGuard {
+export function joinGuard(mayJoin: JoinGuard, log: OccasionalLog): JoinGuard {
   return (datacenter) => {
-    if (mayJoin === undefined) {
-      const text = 'every caller can join and read all data, since the option mayJoin is not set';
-      log.warn('unguarded join', text, { datacenter });
-      return true;
-    }
     const decide = (isAllowed: boolean): boolean => {
       if (!isAllowed) log.warn('refused join', 'mayJoin refuses a datacenter', { datacenter });
       return isAllowed;

@@ -54,7 +54,7 @@ export interface LeaderDriverOptions {
   readonly metrics: Metrics;
   readonly events: EventHub<ReplicatorEvents>;
   readonly isJoinExplicit: boolean;
-  readonly mayJoin?: JoinGuard | undefined;
+  readonly mayJoin: JoinGuard;
   readonly checkItem?: ((item: Item) => string | undefined) | undefined;
   readonly mayBatch?: ((key: string) => boolean) | undefined;
   readonly elections?: ElectionHost | undefined;

@@ -41,4 +41,18 @@ export const mistakes = [
     replacement: '        this.#attempt = undefined;\n        if (this.#isTrying) throw error;',
     test: 'test/node/host-duties.test.ts',
   },
+  {
+    name: 'a write that must be durable is acknowledged at the primary',
+    file: 'node/replicator.ts',
+    text: "elections?.acknowledgement === 'durable'",
+    replacement: 'false',
+    test: 'test/safety/acknowledgement.test.ts',
+  },
+  {
+    name: 'the view ignores that the group comes from a backup',
+    file: 'node/group-replicator.ts',
+    text: 'group.isRestorePending?.() === true',
+    replacement: 'false',
+    test: 'test/node/group-replicator.test.ts',
+  },
 ];

@@ -34,7 +34,14 @@ export function startCluster(
   };
   const sites = names.map((datacenter) => {
     const store = new MemoryStore(datacenter);
-    const options = { ...parts, datacenter, store, peers: peers.of(datacenter), config };
+    const options = {
+      mayJoin: () => true,
+      ...parts,
+      datacenter,
+      store,
+      peers: peers.of(datacenter),
+      config,
+    };
     const replicator = createReplicator(options);
     peers.attach(datacenter, replicator);
     return { name: datacenter, store, replicator };

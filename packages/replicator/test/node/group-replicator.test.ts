@@ -11,6 +11,11 @@ function loneGroup() {
   const group = {
     hasQuorum: true,
     hasReturned: false,
+    isFromBackup: false,
+    isRestorePending: () => group.isFromBackup,
+    async finishRestore() {
+      group.isFromBackup = false;
+    },
     async read<Result>(query: () => Result): Promise<Awaited<Result>> {
       if (!group.hasQuorum) throw new Error('no quorum');
       return await query();
@@ -51,7 +56,7 @@ function federation() {
   function start(
     datacenter: string,
     backup?: unknown,
-    { isRestored = backup !== undefined, hasQuorum = true } = {},
+    { isRestored = backup !== undefined, isFromBackup = false, hasQuorum = true } = {},
   ) {
     let index = 1_000;
     const store: ReplicatedStore = new ReplicatedStore(datacenter, async (entry) => {
@@ -59,7 +64,7 @@ function federation() {
       return store.machine.apply(entry, { index });
     });
     if (backup !== undefined) store.machine.restore(backup);
-    const group = Object.assign(loneGroup(), { hasQuorum });
+    const group = Object.assign(loneGroup(), { hasQuorum, isFromBackup });
     const replicator = createGroupReplicator({
       datacenter,
       store,
@@ -135,6 +140,19 @@ test.each(['eu', 'us'] as const)('%s hides a backup until it has caught up', asy
   expect(restored.read()).toBe('2');
 });
 
+test('a group that reports a backup needs no option, and is told when it has caught up', async () => {
+  const { world, cut, start, until, set, us } = await twoDatacenters();
+  const backup = structuredClone(us.store.machine.snapshot());
+  await set(2);
+  cut.add('us');
+  const restored = start('us', backup, { isRestored: false, isFromBackup: true });
+  await world.runForAsync(10_000);
+  expect([restored.read(), restored.group.isFromBackup]).toEqual(['not ready', true]);
+  cut.clear();
+  await until(() => restored.read() !== 'not ready');
+  expect([restored.read(), restored.group.isFromBackup]).toEqual(['2', false]);
+});
+
 test('a leader runs no replicator without a confirmed read, or once it is deposed', async () => {
   const { world, eu } = await twoDatacenters();
   eu.group.depose();
@@ -173,9 +191,19 @@ test('wrong options and a second start are refused at once', () => {
   const { start, serverOf } = federation();
   const { store, group, replicator } = start('eu');
   const create = (options: object) => () =>
-    createGroupReplicator({ datacenter: 'eu', store, group, ...options } as GroupReplicatorOptions);
+    createGroupReplicator({
+      datacenter: 'eu',
+      store,
+      group,
+      mayJoin: () => true,
+      ...options,
+    } as GroupReplicatorOptions);
   expect(create({ group: {} })).toThrow(/group/);
   expect(create({ mayJoin: true })).toThrow(/mayJoin/);
+  expect(create({ mayJoin: undefined })).toThrow('mayJoin is missing');
+  const elections = { part: () => 'voter', confirmLeadership: async () => undefined };
+  expect(create({ elections })).toThrow(/acknowledgement: 'durable'.* acknowledgement: 'primary'/);
+  expect(create({ elections: { ...elections, acknowledgement: true } })).toThrow('one of durable');
   expect(create({ config: { waitMs: -1 } })).toThrow(/waitMs/);
   expect(() => create({})().start(undefined as never)).toThrow(/the server/);
   expect(() => replicator.start(serverOf('eu'))).toThrow('starts only once');

@@ -13,6 +13,7 @@ import {
   type WriteOperation,
   writeLetter,
 } from '../../src/index.js';
+import { targetOf } from '../../src/node/replicated-store.js';
 import { replicationSourceContract, replicationTargetContract } from '../../src/testing/index.js';
 import { commandCodec } from '../../src/wire/command-codec.js';
 import { isByGuest } from '../../src/wire/guests.js';
@@ -58,11 +59,12 @@ function federation() {
       clock,
       rng,
       logger,
+      mayJoin: () => true,
       ...options,
     });
     peers.attach(datacenter, replicator);
     onTestFinished(() => replicator.stop());
-    return Object.assign(replicator, { store });
+    return Object.assign(replicator, { store: targetOf(store) });
   };
   const pair = async (...options: Partial<ReplicatorOptions>[]) => {
     const [hub, east] = [start('hub', options[0]), start('east', options[1])];
@@ -87,7 +89,7 @@ describe('the cold start', () => {
     for (const key of 'abc') await restored.write(set(key));
     peers.isolate('hub', false);
     await wait(20_000);
-    for (const one of [backup, east.store]) {
+    for (const one of [targetOf(backup), east.store]) {
       expect([...one.items()].map(textOf).sort()).toEqual(['a', 'b', 'c', 'late']);
     }
   });
@@ -116,7 +118,7 @@ describe('the cold start', () => {
       for (const key of 'abc') await restored.write(set(key));
       peers.isolate('hub', false);
       await wait(20_000);
-      for (const one of [empty, east.store]) {
+      for (const one of [restored.store, east.store]) {
         expect([...one.items()].map(textOf).sort()).toEqual(['a', 'b', 'c', 'late']);
       }
     },
@@ -173,9 +175,9 @@ describe('the cold start', () => {
     const late = logged('hub', entries.length).store;
     const next = start('hub', { store: late });
     late.machine.restore(structuredClone(store.machine.snapshot()));
-    vi.spyOn(late, 'commit').mockRejectedValueOnce(new Error('the log is full'));
+    vi.spyOn(next.store, 'commit').mockRejectedValueOnce(new Error('the log is full'));
     await expect(next.write(set('a'))).rejects.toThrow('the log is full');
-    expect(late.get('a')).toBeUndefined();
+    expect(next.store.get('a')).toBeUndefined();
     const { run } = await next.write(set('a'));
     expect(late.state.line.map((one) => one.run === run)).toEqual([false, true]);
   });
@@ -251,10 +253,9 @@ describe('joins', () => {
     await expect(finish(clock, start('guest').preview('hub'))).rejects.toThrow('mayJoin');
   });
 
-  test('without mayJoin give a warning, and isByGuest finds them in bytes', async () => {
-    const { pair, warn } = federation();
-    await pair();
-    expect(warn.mock.calls).toMatchObject([[expect.stringContaining('mayJoin is not set'), {}]]);
+  test('need mayJoin, and isByGuest finds them in bytes', () => {
+    const start = () => federation().start('hub', { mayJoin: undefined as never });
+    expect(start).toThrow(/Add mayJoin: \(name\) => .* mayJoin: \(\) => true/);
     const join = writeLetter({ type: 'join' }, { kind: 'call', from: 'a', to: 'b' }, undefined);
     expect([join, bytesOf('noise')].map(isByGuest)).toEqual([true, false]);
   });
@@ -378,8 +379,15 @@ test("idle pulls adapt to a transport's shorter time limit", async () => {
 
 describe('ReplicatedStore', () => {
   test.each([...replicationSourceContract, ...replicationTargetContract])('$name', ({ run }) =>
-    run(logged('dc1').store),
+    run(targetOf(logged('dc1').store)),
   );
+
+  test('only its view reads', () => {
+    const { store } = logged('hub');
+    expect(['get', 'items', 'values', 'watch', 'snapshot'].filter((name) => name in store)).toEqual(
+      [],
+    );
+  });
 
   test('its view hides the replay of the log', async () => {
     const { store, entries } = logged('hub');

@@ -243,7 +243,7 @@ describe('a member that lost its data', () => {
     const store = new MemoryStore('dc2');
     const config = { beatIntervalMs: 100, pullIntervalMs: 0, retryMsMin: 10 };
     const options = { datacenter: 'dc2', store, peers: peers.of('dc2'), config, isJoinExplicit };
-    const replicator = createReplicator(options);
+    const replicator = createReplicator({ mayJoin: () => true, ...options });
     peers.attach('dc2', replicator);
     return { name: 'dc2', store, replicator };
   };

@@ -15,6 +15,7 @@ import { type Sealed, sealedCodec } from '../../src/wire/sealed-codec.js';
 export class Datacenter extends MemoryStore {
   replicator!: Replicator;
   part: ElectionPart = 'voter';
+  acknowledgement: 'durable' | 'primary' = 'primary';
   isDeposed = false;
   logBlocker: string | undefined;
   beforeCommit: ((command: RoleCommand) => Promise<void> | undefined) | undefined;
@@ -50,9 +51,12 @@ export class RunningFederation {
   readonly #running = new Map<string, Replicator>();
   #seed = 0;
 
-  static async start(): Promise<RunningFederation> {
+  static async start(
+    acknowledgement: Datacenter['acknowledgement'] = 'primary',
+  ): Promise<RunningFederation> {
     const federation = new RunningFederation();
     const { clock, dc1, dc2, dc3 } = federation;
+    dc1.acknowledgement = acknowledgement;
     dc3.part = 'witness';
     await federation.run(dc1).found();
     for (const one of [dc2, dc3]) await finish(clock, federation.run(one).join('dc1'));
@@ -72,7 +76,9 @@ export class RunningFederation {
         datacenters: () => [...this.#running.keys()],
         call: (to, bytes) => this.#call(datacenter, to, bytes),
       },
+      mayJoin: () => true,
       elections: {
+        acknowledgement: store.acknowledgement,
         part: () => store.part,
         logBlocker: () => store.logBlocker,
         async confirmLeadership() {

@@ -33,7 +33,9 @@ class Stage {
       const replicator = createReplicator({
         ...{ datacenter, store, clock: this.world.clock, rng: this.world.rng(datacenter) },
         peers: { datacenters: () => names, call: (to, bytes) => this.#call(datacenter, to, bytes) },
+        mayJoin: () => true,
         elections: {
+          acknowledgement: 'primary',
           part: () => this.parts.get(datacenter) as ElectionPart,
           confirmLeadership: async () => undefined,
         },

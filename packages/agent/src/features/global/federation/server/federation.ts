@@ -185,6 +185,7 @@ export class Federation {
   /** Called when this server becomes the leader. */
   begin(): void {
     const { config, clock, rng, logger, metrics } = this.#options.context;
+    const { elections } = this.#options;
     this.end();
     const replicator = createReplicator({
       datacenter: config.datacenter,
@@ -194,7 +195,8 @@ export class Federation {
         call: (datacenter, message, call) => this.#call(datacenter, message, call),
       },
       config: { answerBytesMax: ANSWER_BYTES_MAX, pullIntervalMs: PULL_INTERVAL_MS },
-      ...(this.#options.elections && { elections: this.#options.elections }),
+      // The agent writes by commands of its own, and decides for each whether it must be durable.
+      ...(elections && { elections: { ...elections, acknowledgement: 'primary' } }),
       isJoinExplicit: this.#isJoinExplicit,
       // The rule of `federationCall` has checked the caller's token.
       mayJoin: () => true,
