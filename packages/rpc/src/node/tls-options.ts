@@ -138,7 +138,7 @@ const RULES: OptionRules<TlsTrust & TlsChecks> = {
 const secureOptions = constants.SSL_OP_NO_RENEGOTIATION;
 
 const NAME_ADVICE =
-  'isServerNameVerified: false in createTlsCredentials accepts every certificate from the CA';
+  'isServerNameVerified: false in createTlsCredentials accepts every certificate from the CA, or only those in peerNames';
 
 /** The rule for an option that is a set of certificates. */
 export const tlsRule: OptionRule = option.methods<TlsCredentials>(

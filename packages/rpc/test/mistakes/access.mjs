@@ -1,0 +1,30 @@
+export const mistakes = [
+  {
+    name: 'any certificate of the CA opens a stream',
+    file: 'node/protocol-stream-transport.ts',
+    text: 'fromDatacenters = dialled',
+    replacement: 'fromDatacenters',
+    test: 'test/default-access.test.ts',
+  },
+  {
+    name: 'a handler sees a datacenter that no certificate proves',
+    file: 'node/port-listener.ts',
+    text: 'hidesUnprovenDatacenter = true',
+    replacement: 'hidesUnprovenDatacenter = false',
+    test: 'test/default-access.test.ts',
+  },
+  {
+    name: 'a listener ignores peerNames',
+    file: 'node/tls-options.ts',
+    text: 'peerNames && peer.authorized',
+    replacement: 'false',
+    test: 'test/default-access.test.ts',
+  },
+  {
+    name: 'a worker keeps sharing its port',
+    file: 'node/bound-port.ts',
+    text: 'if (!wasExclusive)',
+    replacement: 'if (false)',
+    test: 'src/node/bound-port.test.ts',
+  },
+];
