@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { getSystemErrorMap } from 'node:util';
-import type { TlsCredentials, TlsMaterial } from '@konsul/rpc';
+import type { TlsCredentials, TlsMaterial } from '@konsul/rpc/internal';
 import type { Endpoint } from '@konsul/runtime';
 import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line/internal';
 import type { ClusterCertificates, ClusterOptions } from '../cluster.js';
