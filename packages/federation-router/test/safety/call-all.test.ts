@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import type { CallAllOptions, DatacenterResult } from '../../src/index.js';
-import { addressOf, HUB, hang, network, SPOKE, who } from './federation.js';
+import { addressOf, type Federation, HUB, hang, network, SPOKE, who } from './federation.js';
 
 const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 3) }, (_, at) => at + 1);
 
@@ -11,7 +11,7 @@ function statusesOf(results: unknown): Record<string, string> {
 
 /** Restarts `east`, so that it has no adverts, and calls all as soon as it reaches its links. */
 async function callAllAfterStart(
-  { at, wait, end, world }: ReturnType<typeof network>,
+  { at, wait, end, world }: Federation,
   options: CallAllOptions<unknown> = {},
 ): Promise<Record<string, string>> {
   await wait(3_000);

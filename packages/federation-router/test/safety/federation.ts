@@ -1,4 +1,4 @@
-import { defineMethod, methodError } from '@konsul/rpc';
+import { defineMethod, methodError, type TypedMethod } from '@konsul/rpc';
 import { World } from '@konsul/simulation';
 import { expect } from 'vitest';
 import {
@@ -7,17 +7,37 @@ import {
   startFederatedServer,
 } from '../../src/index.js';
 
-export const who = defineMethod({ name: 'who' });
-export const fail = defineMethod({ name: 'fail' });
-export const hang = defineMethod({ name: 'hang' });
+export const who: TypedMethod<unknown, unknown> = defineMethod({ name: 'who' });
+export const fail: TypedMethod<unknown, unknown> = defineMethod({ name: 'fail' });
+export const hang: TypedMethod<unknown, unknown> = defineMethod({ name: 'hang' });
 const NAMES = ['hub', 'hub2', 'hub3', 'east', 'west', 'spare', 'west2'];
-export const hostOf = (name: string): string => `10.0.0.${NAMES.indexOf(name) + 1}`;
+const hostOf = (name: string): string => `10.0.0.${NAMES.indexOf(name) + 1}`;
 export const addressOf = (name: string): string => `${hostOf(name)}:8300`;
-export const SPOKE = { peers: { hub: [addressOf('hub')] }, hubs: ['hub'] };
-export const HUB = { peers: { east: [], west: [] }, mayRelay: () => true };
+export const SPOKE: Pick<FederatedServerOptions, 'peers' | 'hubs'> = {
+  peers: { hub: [addressOf('hub')] },
+  hubs: ['hub'],
+};
+export const HUB: Pick<FederatedServerOptions, 'peers' | 'mayRelay'> = {
+  peers: { east: [], west: [] },
+  mayRelay: () => true,
+};
+
+export interface Federation {
+  readonly world: World;
+  at(name: string): FederatedServer;
+  wait(ms: number): Promise<unknown>;
+  /** The result, or the error. */
+  end(work: Promise<unknown>): Promise<unknown>;
+  ask(from: string, to: string): Promise<unknown>;
+  /** The signals of the calls of `hang`. */
+  readonly hung: readonly AbortSignal[];
+}
 
 /** A server's datacenter is its name without a digit. */
-export function network(all: Record<string, Partial<FederatedServerOptions>>, seed = 1) {
+export function network(
+  all: Record<string, Partial<FederatedServerOptions>>,
+  seed = 1,
+): Federation {
   const world = new World({ seed });
   const servers = new Map<string, FederatedServer>();
   const hung: AbortSignal[] = [];
@@ -49,7 +69,6 @@ export function network(all: Record<string, Partial<FederatedServerOptions>>, se
   }
   const at = (name: string): FederatedServer => servers.get(name) ?? expect.unreachable();
   const wait = (ms: number) => world.runAsync(world.clock.nowMs() + ms);
-  /** The result, or the error. */
   const end = (work: Promise<unknown>) =>
     world.complete(
       work.catch((error: unknown) => error),
