@@ -160,6 +160,7 @@ test('with TLS, a handler sees only the datacenter that the certificate proves',
     peers: { oslo: [] },
     methods: [whoAmI.handle((_, call) => call.peer.datacenter)],
     tls: createTlsCredentials({ ...own, isDiallerVerified: false }),
+    refusesUnlinked: false,
   });
   for (const [dnsName, datacenter, seen] of [
     ['server.hub.consul', 'hub', 'hub'],

@@ -1,4 +1,4 @@
-import { defineMethod, methodError, type TypedMethod } from '@konsul/rpc';
+import { type DefinedMethod, defineMethod, methodError } from '@konsul/rpc';
 import { World } from '@konsul/simulation';
 import { expect } from 'vitest';
 import {
@@ -7,9 +7,9 @@ import {
   startFederatedServer,
 } from '../../src/index.js';
 
-export const who: TypedMethod<unknown, unknown> = defineMethod({ name: 'who' });
-export const fail: TypedMethod<unknown, unknown> = defineMethod({ name: 'fail' });
-export const hang: TypedMethod<unknown, unknown> = defineMethod({ name: 'hang' });
+export const who: DefinedMethod<undefined, undefined> = defineMethod({ name: 'who' });
+export const fail: DefinedMethod<undefined, undefined> = defineMethod({ name: 'fail' });
+export const hang: DefinedMethod<undefined, undefined> = defineMethod({ name: 'hang' });
 const NAMES = ['hub', 'hub2', 'hub3', 'east', 'west', 'spare', 'west2'];
 const hostOf = (name: string): string => `10.0.0.${NAMES.indexOf(name) + 1}`;
 export const addressOf = (name: string): string => `${hostOf(name)}:8300`;
