@@ -4,6 +4,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { held, outcomeOf, pass } from '../../../../test/support/steps.js';
 import { RouteTable } from '../../src/core/route-table.js';
 import { datacenterCalls } from '../../src/node/datacenter-calls.js';
+import { peerAtAddress } from '../../src/node/pooled-calls.js';
 
 const SERVERS = [1, 2, 3, 4, 5].map((port) => ({
   datacenter: 'dc2',
@@ -23,7 +24,12 @@ function calling(route: object = {}) {
     if (server === undefined) throw new Error('no server is left');
     return { server, reportFailure() {}, isAlive: async () => true, ...route };
   }
-  const calls = datacenterCalls({ router: { findRoute }, pool: { call }, clock } as never);
+  const calls = datacenterCalls({
+    router: { findRoute },
+    pool: { call },
+    peerOf: peerAtAddress,
+    clock,
+  } as never);
   const optionsOf = (at: number) =>
     call.calls[at]!.args[3] as { onSent(): void; signal: AbortSignal };
   return {
