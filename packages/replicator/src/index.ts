@@ -34,7 +34,12 @@ export { ReplicatedStore } from './node/replicated-store.js';
 export { createReplicator } from './node/replicator.js';
 export type { Route } from './node/seal.js';
 export type { StoreView } from './node/store-view.js';
-export type { PacingReplicator, Replicator, ReplicatorOptions } from './replicator.js';
+export type {
+  ElectionOptions,
+  PacingReplicator,
+  Replicator,
+  ReplicatorOptions,
+} from './replicator.js';
 export type {
   ElectionHost,
   ElectionPart,

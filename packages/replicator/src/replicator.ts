@@ -14,6 +14,16 @@ import type { JoinPreview } from './node/preview.js';
 import type { ReplicatedStore } from './node/replicated-store.js';
 import type { ElectionHost, Peers, ReplicationTarget } from './store.js';
 
+/** The option `elections`. */
+export interface ElectionOptions extends ElectionHost {
+  /**
+   * When `write` and `set` resolve. With `'durable'`, once a majority of the datacenters holds the write,
+   * so that no election loses it. That takes a round trip, and fails while that majority still copies.
+   * With `'primary'`, at once: the write is set aside if the primary is replaced before others have it.
+   */
+  readonly acknowledgement: 'durable' | 'primary';
+}
+
 export interface ReplicatorOptions {
   /** The name of this datacenter. */
   readonly datacenter: string;
@@ -64,14 +74,7 @@ export interface ReplicatorOptions {
    */
   readonly mayBatch?: (key: string) => boolean;
   /** Lets this datacenter take part in elections of the primary. Default: it ignores them. */
-  readonly elections?: ElectionHost & {
-    /**
-     * When `write` and `set` resolve. With `'durable'`, once a majority of the datacenters holds the write,
-     * so that no election loses it. That takes a round trip, and fails while that majority still copies.
-     * With `'primary'`, at once: the write is set aside if the primary is replaced before others have it.
-     */
-    readonly acknowledgement: 'durable' | 'primary';
-  };
+  readonly elections?: ElectionOptions;
   readonly clock?: Clock;
   readonly rng?: Rng;
   readonly logger?: Logger;

@@ -1,10 +1,4 @@
-import {
-  type ConnectionPool,
-  type Hello,
-  isRpcError,
-  type Peer,
-  type PortListener,
-} from '@konsul/rpc';
+import type { ConnectionPool, Hello, Peer, PortListener } from '@konsul/rpc';
 import {
   type Clock,
   checkOptions,
@@ -12,7 +6,6 @@ import {
   Driver,
   type EventHub,
   type EventSource,
-  errorCodesOf,
   HubSource,
   hostOutputs,
   type Logger,
@@ -26,13 +19,14 @@ import {
 } from '@konsul/runtime/internal';
 import { DATACENTER_NAME } from '../core/advert.js';
 import type { LinkReading } from '../core/link-activity.js';
-import type { HeartbeatFailure, Neighbour } from '../core/neighbour.js';
+import type { Neighbour } from '../core/neighbour.js';
 import { ReachCore } from '../core/reach-core.js';
 import type { ReachEffect, ReachInput } from '../core/reach-messages.js';
 import type { RouteChange } from '../core/route-table.js';
 import { refuseOption } from '../errors.js';
 import { decodeHeartbeat, encodeHeartbeat, type Heartbeat } from '../wire/adverts.js';
 import { reportFault } from './core-fault.js';
+import { inputOf } from './failed-heartbeat.js';
 import type { FederationRouter, FederationRouterOptions } from './federation-router.js';
 import { watchLeftOut } from './left-out-watch.js';
 import { peerAtAddress } from './pooled-calls.js';
@@ -371,31 +365,5 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
       default:
         unreachable(effect);
     }
-  }
-}
-
-/** Converts the error of a failed heartbeat into an input for the core. */
-function inputOf(heartbeatId: number, error: unknown, isRefusal: boolean): ReachInput {
-  // A server that does not know the method relays nothing, but it is alive.
-  if (isRpcError(error, 'UNKNOWN_METHOD')) return { type: 'answered', heartbeatId, adverts: [] };
-  const reason = isRpcError(error) ? error.detail : String(error);
-  const codes = errorCodesOf(error);
-  if (isRefusal) {
-    const refusal = { type: 'refused', reason, codes } as const;
-    return { type: 'answered', heartbeatId, adverts: [], refusal };
-  }
-  return { type: 'missed', heartbeatId, failure: { type: failureTypeOf(error), reason, codes } };
-}
-
-function failureTypeOf(error: unknown): HeartbeatFailure['type'] {
-  if (!isRpcError(error)) return 'silent';
-  switch (error.code) {
-    case 'DIAL_FAILED':
-    case 'DIAL_TIMEOUT':
-      return 'not-connected';
-    case 'HANDSHAKE_FAILED':
-      return 'refused';
-    default:
-      return 'silent';
   }
 }
