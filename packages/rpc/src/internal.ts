@@ -10,6 +10,7 @@ export { isHandlerFault } from './node/call-failure.js';
 export { callMetadata } from './node/call-metadata.js';
 export { callTimeoutMs } from './node/call-options.js';
 export { dial } from './node/dialer.js';
+export { peerNamesRule } from './node/peer-names.js';
 export { REVERSE_CONNECTION_PROTOCOL } from './node/reverse-connections.js';
 export type { TlsMaterial } from './node/tls-options.js';
 export { serverNameOf } from './node/tls-options.js';

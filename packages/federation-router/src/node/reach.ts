@@ -1,10 +1,4 @@
-import {
-  type ConnectionPool,
-  type Hello,
-  isRpcError,
-  type Peer,
-  type PortListener,
-} from '@konsul/rpc';
+import type { ConnectionPool, Hello, Peer, PortListener } from '@konsul/rpc';
 import {
   type Clock,
   checkOptions,
@@ -12,7 +6,6 @@ import {
   Driver,
   type EventHub,
   type EventSource,
-  errorCodesOf,
   HubSource,
   hostOutputs,
   type Logger,
@@ -26,15 +19,17 @@ import {
 } from '@konsul/runtime/internal';
 import { DATACENTER_NAME } from '../core/advert.js';
 import type { LinkReading } from '../core/link-activity.js';
-import type { HeartbeatFailure, Neighbour } from '../core/neighbour.js';
+import type { Neighbour } from '../core/neighbour.js';
 import { ReachCore } from '../core/reach-core.js';
 import type { ReachEffect, ReachInput } from '../core/reach-messages.js';
 import type { RouteChange } from '../core/route-table.js';
 import { refuseOption } from '../errors.js';
 import { decodeHeartbeat, encodeHeartbeat, type Heartbeat } from '../wire/adverts.js';
 import { reportFault } from './core-fault.js';
-import type { FederationRouter } from './federation-router.js';
+import { inputOf } from './failed-heartbeat.js';
+import type { FederationRouter, FederationRouterOptions } from './federation-router.js';
 import { watchLeftOut } from './left-out-watch.js';
+import { peerAtAddress } from './pooled-calls.js';
 
 /** The RPC method of the heartbeats. Serve it with {@link Reach.answer}. */
 export const REACH_METHOD = 'konsul.reach';
@@ -57,6 +52,8 @@ export interface ReachOptions {
   >;
   /** The connections for the heartbeats, from `createConnectionPool` of `@konsul/rpc`. */
   readonly pool: Pick<ConnectionPool, 'call' | 'renew' | 'contactWith' | 'traffic'>;
+  /** The router's option `peerOf`, if it has one, so that heartbeats use the connections of calls. */
+  readonly peerOf?: FederationRouterOptions['peerOf'];
   /** This server's port. With it, routes also hold during transfers that the other side has begun. */
   readonly listener?: Pick<PortListener, 'traffic'>;
   /**
@@ -133,6 +130,7 @@ const RULES: OptionRules<ReachOptions> = {
   },
   optional: {
     listener: option.methods<NonNullable<ReachOptions['listener']>>(),
+    peerOf: option.callback,
     mayRelay: option.callback,
     isDirectOnly: option.callback,
     policyVersion: option.callback,
@@ -283,8 +281,8 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
   }
 
   #peerOf({ server }: Neighbour): Peer {
-    const { datacenter, endpoint, useTls = this.#options.useTls } = server;
-    return { ...endpoint, datacenter, ...(useTls === undefined ? {} : { useTls }) };
+    const { peerOf = peerAtAddress, useTls } = this.#options;
+    return useTls === undefined ? peerOf(server) : { useTls, ...peerOf(server) };
   }
 
   #readLink(neighbour: Neighbour): LinkReading {
@@ -367,31 +365,5 @@ class ReachDriver extends HubSource<ReachEvents> implements Reach {
       default:
         unreachable(effect);
     }
-  }
-}
-
-/** Converts the error of a failed heartbeat into an input for the core. */
-function inputOf(heartbeatId: number, error: unknown, isRefusal: boolean): ReachInput {
-  // A server that does not know the method relays nothing, but it is alive.
-  if (isRpcError(error, 'UNKNOWN_METHOD')) return { type: 'answered', heartbeatId, adverts: [] };
-  const reason = isRpcError(error) ? error.detail : String(error);
-  const codes = errorCodesOf(error);
-  if (isRefusal) {
-    const refusal = { type: 'refused', reason, codes } as const;
-    return { type: 'answered', heartbeatId, adverts: [], refusal };
-  }
-  return { type: 'missed', heartbeatId, failure: { type: failureTypeOf(error), reason, codes } };
-}
-
-function failureTypeOf(error: unknown): HeartbeatFailure['type'] {
-  if (!isRpcError(error)) return 'silent';
-  switch (error.code) {
-    case 'DIAL_FAILED':
-    case 'DIAL_TIMEOUT':
-      return 'not-connected';
-    case 'HANDSHAKE_FAILED':
-      return 'refused';
-    default:
-      return 'silent';
   }
 }
