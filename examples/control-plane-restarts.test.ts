@@ -95,7 +95,7 @@ async function deploy(seed: number) {
   };
   await shows(0, [...HUB, EAST, WEST]);
   await count(1);
-  return { world, at, wait, leader, shows, count, restart, backUp };
+  return { world, at, wait, leader, shows, count, restart, restoring, backUp };
 }
 
 describe.each(SEEDS)('no server shows an older value (seed %i)', (seed) => {
@@ -146,13 +146,23 @@ describe.each(SEEDS)('no server shows an older value (seed %i)', (seed) => {
   ])(
     'when %s starts from a backup',
     async (_, hosts) => {
-      const { world, wait, shows, count, backUp } = await deploy(seed);
+      const { world, wait, shows, count, backUp, restart, restoring } = await deploy(seed);
       const restore = await backUp(hosts);
       await count(2);
       const heal = world.partition([HUB, [EAST, WEST]]);
       await restore();
       await wait(10_000);
+      // The directories remember the restore without the option.
+      restoring.clear();
+      restart(hosts);
+      await wait(10_000);
       heal();
+      await shows(2, hosts);
+
+      // An option that is left in place makes no later start wait for other sites.
+      for (const host of hosts) restoring.add(host);
+      world.partition([HUB, [EAST, WEST]]);
+      restart(hosts);
       await shows(2, hosts);
     },
     120_000,

@@ -19,10 +19,7 @@ export interface SiteOptions<Command, Answer>
   /** The servers of this site. It needs a secret of its own, so that no other site can enter it. */
   readonly cluster: Cluster;
   readonly directory: string;
-  /**
-   * A file of `group.backup`, for a site whose directories are all empty. Give it to every server
-   * of the site until that is ready, and then remove it.
-   */
+  /** A file of `group.backup`, for a site whose directories are all empty. Give it to every server. */
   readonly restoreFrom?: string;
   /** The number of this site's servers. */
   readonly expect: number;
@@ -88,7 +85,6 @@ export async function startSite<Command, Answer>(options: SiteOptions<Command, A
     store,
     group,
     initialPrimary: hub,
-    isRestored: Boolean(restoreFrom),
     mayJoin,
     clock,
     rng,

@@ -64,6 +64,7 @@ export const SIMULATION_TESTS: readonly string[] = [
   'packages/federation-router/src/core/list-check.test.ts',
   'packages/federation-router/test/sim/thin-links.test.ts',
   'packages/raft/test/node/lasting-faults.test.ts',
+  'packages/raft/test/sim/emptied.test.ts',
   'packages/raft/test/sim/script.test.ts',
   'packages/raft/test/sim/simulation.test.ts',
   'packages/replicator/test/safety/brakes.test.ts',

@@ -237,5 +237,17 @@ export interface Group<Command, Answer> {
    * @throws ClusterError BACKUP_FAILED, TIMEOUT, ABORTED, STOPPED, CLOSED
    */
   backup(file: string, options?: WaitOptions): Promise<BackupInfo>;
+  /**
+   * Whether a restore has filled this member's directory, and `finishRestore` has not been called here
+   * since. It outlasts restarts, with or without `restoreFrom`. A program that gets newer data from
+   * elsewhere, as `createGroupReplicator` does, hides its state meanwhile. Ask after a `read`.
+   */
+  isRestorePending(): boolean;
+  /**
+   * Records in this member's directory that its state has caught up after a restore.
+   *
+   * @throws ClusterError STOPPED, CLOSED
+   */
+  finishRestore(): Promise<void>;
   status(): GroupStatus;
 }

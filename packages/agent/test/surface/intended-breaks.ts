@@ -22,6 +22,20 @@ const REMOVED = [
   ...[...AGENT_USERS, 'ServeOptions'].map((type) => `${type}.authorityPem`),
   ...CALL_OPTIONS.map((type) => `${type}.deadlineMs`),
   'Agent.gateway',
+  // Only `view` reads a `ReplicatedStore`, and only the replicator writes to it.
+  ...[
+    'commit',
+    'data',
+    'get',
+    'items',
+    'reduce',
+    'replace',
+    'snapshot',
+    'values',
+    'versionOf',
+    'watch',
+    'wholeMax',
+  ].map((name) => `ReplicatedStore.${name}`),
   // Parts that served only peers before 0.10.
   '@konsul/raft.PeerProtocol',
   '@konsul/raft.RaftCapability',
@@ -65,6 +79,11 @@ export const EXPORT_BREAKS: readonly string[] = [
   'RaftError.reason was RaftErrorReason | undefined, and is RaftErrorReason | undefined',
   'RaftErrorDetails.reason was RaftErrorReason | undefined, and is RaftErrorReason | undefined',
   'RaftErrorReason was RaftErrorReason, and is RaftErrorReason',
+  // Choices about access and lost writes, for which no default suits all programs.
+  'ClusterCertificates.names is new and required',
+  'ElectionHost.acknowledgement is new and required',
+  'GroupReplicatorOptions.mayJoin is made required',
+  'ReplicatorOptions.mayJoin is made required',
 ];
 
 export const PROGRAM_BREAKS: readonly string[] = [

@@ -45,6 +45,8 @@ export interface OwnServer extends Server {
   readonly skipped: readonly string[];
   /** The group whose log it has begun to make from a backup, and has not entered. */
   readonly preparedGroup?: string | undefined;
+  /** Set from its part in a restore until the program calls `finishRestore`. */
+  readonly isRestorePending?: true | undefined;
 }
 
 /** A server that has entered a group. */

@@ -63,6 +63,7 @@ it('logs an election, a lost quorum, and the end of each fault', async () => {
   await group.pass(6000);
   const ends = group.takeLines(leader).map(({ message }) => message);
   expect(ends.sort()).toEqual([
+    'Raft waits longer, because the leader was silent; look for pauses of its process or its network',
     'a Raft leader was elected',
     'a Raft peer is reached again',
     'a Raft peer is reached again',

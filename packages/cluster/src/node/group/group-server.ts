@@ -151,6 +151,14 @@ export class GroupServer {
     return this.#pace.wake();
   }
 
+  get isRestorePending(): boolean {
+    return this.#local.own.isRestorePending === true;
+  }
+
+  async finishRestore(): Promise<void> {
+    if (this.isRestorePending) await this.#local.save({ isRestorePending: undefined });
+  }
+
   noteRead(isAnswered: boolean): void {
     this.#observer.noteRead(isAnswered);
   }

@@ -1,6 +1,6 @@
 import type { RaftServer } from '@konsul/raft';
 import type { CancelSignal } from '@konsul/runtime';
-import { abandonValue } from '../../core/founding.js';
+import { abandonValue, firstVotersOf, isRestored } from '../../core/founding.js';
 import { FIRST_LED_INDEX } from '../../core/group-view.js';
 import type { GroupedServer, LogPosition, OwnServer } from '../../core/member.js';
 import {
@@ -74,7 +74,7 @@ export class LocalServer {
         ? isLed(former)
         : former?.status().configurationIndex !== configurationIndex;
     const isFree = !isCounted && !this.#parts.state.hasCommands();
-    if (isFree) await this.save({ group, stage: 'new', recovery: undefined });
+    if (isFree) await this.save(this.#entryInto(group));
     await this.#startRaft();
     return isFree;
   }
@@ -98,7 +98,7 @@ export class LocalServer {
       const snapshot = { data, ...firstPositionOf(backup.info, host.clock.wallMs()) };
       await writeFirstSnapshot({ ...this.#own, group }, snapshot, this.#parts);
       if (!(await isStillDue())) return false;
-      await this.save({ group, stage: 'new', recovery: undefined, preparedGroup: undefined });
+      await this.save({ ...this.#entryInto(group), preparedGroup: undefined });
       await this.#startRaft().catch(async (error: unknown) => {
         // The machine has refused the backup, and no other member has heard of the group.
         if (!state.hasCommands()) await this.save({ group: undefined, preparedGroup: group });
@@ -127,6 +127,14 @@ export class LocalServer {
     this.#raft = undefined;
     await state.clear();
     this.#own = await directory.load(this.#own.expect);
+  }
+
+  #entryInto(group: string): Partial<OwnServer> {
+    const { id, backup } = this.#own;
+    // A restored group keeps its name, so a server that joins it much later has no part in the restore.
+    const hasPart = backup !== undefined || firstVotersOf(group).includes(id);
+    const isRestorePending = (isRestored(group) && hasPart) || undefined;
+    return { group, stage: 'new', recovery: undefined, isRestorePending };
   }
 
   async #dropPrepared(): Promise<void> {

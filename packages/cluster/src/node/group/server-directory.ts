@@ -288,6 +288,7 @@ function nextStart(saved: SavedServer, expect: number): OwnServer {
     expect,
     group: saved.group === AWAITED_GROUP ? undefined : saved.group,
     preparedGroup: saved.preparedGroup,
+    isRestorePending: saved.isRestorePending,
     stage: saved.stage,
     recovery: saved.recovery,
     spentRecovers: saved.spentRecovers ?? [],
