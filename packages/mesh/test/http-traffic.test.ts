@@ -312,6 +312,16 @@ describe('a caller with a plain allow', () => {
     expect(answer).toMatch(/ 200 .*URI=spiffe:[^,;]+\/svc\/web$/s);
   });
 
+  test('passes unread under permissions for all services, of which most may not speak HTTP', async () => {
+    const { port, setRules } = await startPair();
+    const isRead = async (): Promise<boolean> =>
+      String(await allOf(openTo(port).end(forging))).includes('URI=spiffe');
+    setRules(ofAnother);
+    await expect.poll(isRead).toBe(true);
+    setRules({ ...ofAnother, DestinationName: '*' });
+    await expect.poll(isRead).toBe(false);
+  });
+
   test('keeps its connection through further changes of the intentions', async () => {
     const { port, setRules } = await startPair();
     const isRead = async (): Promise<boolean> =>

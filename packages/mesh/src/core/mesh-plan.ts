@@ -209,6 +209,8 @@ export interface AccessRule {
   readonly ignoresCase: boolean;
   /** `mayRequest` defines the meaning of rules for requests. */
   readonly decision: AccessDecision;
+  /** Set if the intention's destination is `*`, so that it says nothing about this service's protocol. */
+  readonly isForAllServices?: true;
 }
 
 /** The callers that a service admits. Only certificates of services count; see `decideAccess`. */

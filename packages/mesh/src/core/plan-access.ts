@@ -59,7 +59,8 @@ export function decideAccess(plan: AccessPlan, uri: string): AccessDecision {
 function ruleOf(intention: ListedIntention, isAllowedByDefault: boolean): AccessRule {
   const { SourceName: source, Action, Permissions: permissions } = intention;
   const decision = permissions?.length ? { permissions, isAllowedByDefault } : Action === 'allow';
-  return { source, ignoresCase: Action === 'deny', decision };
+  const rule = { source, ignoresCase: Action === 'deny', decision };
+  return intention.DestinationName === '*' ? { ...rule, isForAllServices: true } : rule;
 }
 
 /** The agent ignores the case of ASCII letters only. */

@@ -22,6 +22,7 @@ export interface ListedInstance {
 /** An intention in a list of the API. */
 export interface ListedIntention {
   readonly SourceName: string;
+  readonly DestinationName?: string;
   readonly Action?: string;
   readonly Permissions?: readonly Permission[];
 }

@@ -47,9 +47,10 @@ export class IntentionAuthorizer {
     return this.#followed.started;
   }
 
-  /** Whether an intention has `Permissions`, which shows that the service speaks HTTP. */
+  /** Whether an intention for this very service has `Permissions`, which shows that it speaks HTTP. */
   get hasHttpRules(): boolean {
-    return this.#plan?.rules.some(({ decision }) => typeof decision !== 'boolean') === true;
+    const rules = this.#plan?.rules ?? [];
+    return rules.some((rule) => typeof rule.decision !== 'boolean' && !rule.isForAllServices);
   }
 
   stop(): void {
