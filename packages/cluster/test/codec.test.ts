@@ -220,3 +220,16 @@ test('a Set in the answer of apply throws when it is used, and its stored answer
     expect(await sim.run(() => group.submit('ids', { id: name }))).toEqual({ ids: {}, count: 1 });
   }
 });
+
+test('a typed answer of apply keeps its Set beside an empty object', async () => {
+  const sim = await start({ n1: 'typed', n2: 'typed', n3: 'typed' });
+  const command = { ids: new Set([1]), none: {} };
+  expect(await sim.run(() => sim.at('n1').group.submit(command))).toEqual(command);
+});
+
+test("apply under codec: 'json' marks nothing for a member without that option", async () => {
+  const sim = await start({ n1: 'json', n2: 'json', n3: 'json' });
+  const [{ name }] = sim.running().filter((one) => one !== sim.leader());
+  await deploy(sim, name, undefined);
+  expect(await sim.run(() => sim.at(name).group.submit('ids'))).toEqual({ ids: {}, count: 1 });
+});

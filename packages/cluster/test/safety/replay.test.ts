@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { IdleSnapshots } from '../../src/node/state/idle-snapshots.js';
 import { stateHooks } from '../../src/node/state/state-hooks.js';
@@ -260,4 +260,27 @@ test('idle snapshots wait for a pause of 5 s, and take a hundredth of the time',
     await copy.sleep(1_000);
   }
   expect(seconds).toEqual([13, 64]);
+});
+
+test('an idle snapshot waits for the end of a replay, and is taken then', async () => {
+  const { copy, server: progress } = await replaying();
+  const { server, raft } = serverOf(copy);
+  const idle = new IdleSnapshots(copy.state, copy.host.clock);
+  raft.takeSnapshot = vi.fn(async () => copy);
+  idle.follow(server.status);
+  await copy.sleep(6_000);
+  idle.follow(server.status);
+  expect(raft.takeSnapshot).not.toHaveBeenCalled();
+  progress.hasCaughtUp = true;
+  idle.follow(server.status);
+  expect(raft.takeSnapshot).toHaveBeenCalledOnce();
+});
+
+test('a refusal ends with the difference', async () => {
+  const { copy, contradict } = await replaying();
+  contradict();
+  copy.state.replay.refuse();
+  expect(copy.state.replay.refusedAt).toBe(1);
+  copy.state.accept();
+  expect(copy.state.replay.refusedAt).toBeUndefined();
 });

@@ -2,6 +2,7 @@ import { promisify } from 'node:util';
 import { systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { sessionStore } from '../../src/session/index.js';
+import { FirstLoad } from '../../src/store/first-load.js';
 import { simulatedStore } from './simulated-store.js';
 
 function peekOf(store) {
@@ -115,4 +116,17 @@ test('a session is saved once its member has loaded the store', async () => {
   heal();
   await sim.run(() => saving);
   expect(await sim.run(() => sim.stores()[0].map('sessions').list())).toHaveLength(1);
+});
+
+test('a replica that has dropped its data throws until it has caught up, also with an empty store', () => {
+  const local = { state: { revision: 7 }, hasCaughtUp: false, onChange: vi.fn() };
+  const readiness = { isFounded: true, hasSeenFounding: true };
+  const firstLoad = new FirstLoad({ local, readiness, isCopy: true, problem: () => undefined });
+  const [[noteChange]] = local.onChange.mock.calls;
+  noteChange();
+  local.state.revision = 0;
+  noteChange();
+  expect(() => firstLoad.check()).toThrow('peek has no data yet');
+  local.hasCaughtUp = true;
+  expect(() => firstLoad.check()).not.toThrow();
 });

@@ -109,3 +109,22 @@ test('of the members that replace a failed job at once, one succeeds', async () 
     expect(runs.splice(0)).toEqual(['bad', 'slow']);
   }
 });
+
+test.each([
+  ['replaced', (queue, id) => queue.add('slow', { id })],
+  ['removed', async (queue, id) => (await queue.get(id)).data === 'bad' && queue.remove(id)],
+])('a slow add runs its job once if the failed one is %s between its steps', async (_, change) => {
+  const { sim, store } = await loneStore();
+  const runs = work(sim, store);
+  const [queue, client] = [store.queue('q'), await addClient(sim, 'client')];
+  const latency = { type: 'uniform', minMs: 100, maxMs: 101 };
+  sim.world.degrade({ latency }, { from: ['client'], to: ['n1'] });
+  for (let delayMs = 50; delayMs < 500; delayMs += 100) {
+    const id = delayMs;
+    await sim.failure(() => queue.run('bad', { id }));
+    const changing = (): Promise<unknown> => sim.pause(delayMs).then(() => change(queue, id));
+    await sim.run(() => Promise.all([client.queue('q').add('slow', { id }), changing()]));
+    await sim.sleep(7_000);
+    expect(runs.splice(0)).toEqual(['bad', 'slow']);
+  }
+});

@@ -218,6 +218,15 @@ describe('the leadership', () => {
     },
   );
 
+  test('does not go from a replay that differs to a voter whose repair has failed', async () => {
+    const scene = await succeeding({ b: 'absent' });
+    scene.peers.c.finding = () => ({ differs: true, isUnrepaired: true, isReplayed: false });
+    scene.copy.contradict();
+    scene.hash.noteReplay();
+    expect([await secondsToCount(scene), scene.transfers]).toEqual([undefined, []]);
+    expect(scene.state.replay.refusedAt).toBeDefined();
+  });
+
   test.each([
     ['unrepaired', []],
     ['differs', ['c']],
