@@ -175,11 +175,11 @@ test('rule 13: a service calls nobody while its token is refused', async () => {
   const call = new Call(port);
   expect(await call.ask('1')).toBe('db:1');
   const path = 'agent/connect/ca/leaf/web';
-  expectWarning(`${path} is outdated`);
   mesh.agent.forbidden.set(path, 'ACL not found');
   await mesh.certify('web');
   await once(call.socket, 'end');
   expect(await callOnce(port)).toBe('ended');
+  expect(String(mesh.warnings)).toContain(`outdated path=${path}`);
   mesh.agent.forbidden.clear();
   await expect.poll(() => callOnce(port)).toBe('db:hello');
 });
