@@ -82,7 +82,7 @@ class Run {
     const options = { nodes: ids, durationMs: FAULTS_MS, downCountMax: ids.length };
     const endMs = applyFaultPlan(world, generateFaultPlan(this.#rng, options));
     const startMs = world.clock.nowMs();
-    while (world.clock.nowMs() < Math.max(endMs, startMs + FAULTS_MS)) {
+    while (this.lossCount === 0 || world.clock.nowMs() < Math.max(endMs, startMs + FAULTS_MS)) {
       const running = group.running();
       for (const id of running) if (group.raft(id).status().role === 'leader') this.#lead(id);
       const reader = pick(this.#rng, running);
