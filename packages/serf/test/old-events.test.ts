@@ -53,6 +53,18 @@ describe('a restarted member', () => {
     expect(names).toEqual(['new']);
   });
 
+  test('gets no old event again if it joins a member that has never had it', async () => {
+    const { pools, restart, join, leave } = await poolWithEvent();
+    await leave();
+    pools.add(['c']);
+    const names = await restart();
+    await join('c', 'b', { ignoreOldEvents: true });
+    await join('a', 'c');
+    await join('a', 'b');
+    await pools.run(100);
+    expect(names).toEqual([]);
+  });
+
   test('does not take a join with itself for the meeting with its pool', async () => {
     const { restart, join, leave } = await poolWithEvent();
     await leave();
@@ -102,4 +114,52 @@ test('a member off loopback needs a label or a key', () => {
   );
   for (const options of [{ wire: { label: '' } }, { keyring: new Uint8Array(16) }])
     expect(createSerf({ name: 'a', ...options }).state).toBe('new');
+});
+
+describe('a new member gets an event that was sent after its join', () => {
+  const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
+
+  async function newMembers(seed: number) {
+    const pools = new DeployedPools('serf', seed);
+    const { world } = pools;
+    const serf = (name: string): Serf => pools.member(name) as Serf;
+    const join = (from: string, to: string): Promise<number> =>
+      serf(from).join([world.addressOf(to)]);
+    pools.add(['a', 'b', 'c']);
+    await pools.run(100);
+    const names: string[] = [];
+    serf('c').on('user-event', ({ name }) => names.push(name));
+    return { pools, world, serf, join, names };
+  }
+
+  test.each(SEEDS)('by a member that has not heard of an earlier event (seed %d)', async (seed) => {
+    const { pools, world, serf, join, names } = await newMembers(seed);
+    await world.complete(join('b', 'a'));
+    const heal = world.partition([['a', 'c'], ['b']]);
+    await world.complete(serf('a').userEvent('before'));
+    await world.complete(join('c', 'a'));
+    await world.complete(serf('b').userEvent('after'));
+    heal();
+    await pools.run(120_000);
+    expect(names).toEqual(['after']);
+  });
+
+  test.each(SEEDS)('by the listener of the member that it joins (seed %d)', async (seed) => {
+    const { pools, world, serf, join, names } = await newMembers(seed);
+    serf('a').once('member-join', () => void serf('a').userEvent('welcome'));
+    await world.complete(join('c', 'a'));
+    await pools.run(5_000);
+    expect(names).toEqual(['welcome']);
+  });
+
+  test.each(SEEDS)('by others, while all join each other (seed %d)', async (seed) => {
+    const { pools, world, serf, join, names } = await newMembers(seed);
+    serf('c').once('member-join', () => {
+      for (const name of ['a', 'b']) void serf(name).userEvent(name);
+    });
+    const joins = [join('a', 'b'), join('b', 'c'), join('c', 'a'), join('a', 'c')];
+    await world.complete(Promise.all(joins));
+    await pools.run(120_000);
+    expect(names.sort()).toEqual(['a', 'b']);
+  });
 });

@@ -2,8 +2,15 @@ export const mistakes = [
   {
     name: 'a restarted member gets old events again',
     file: 'core/handlers/state-exchange.ts',
-    text: 'return isFirst && ',
-    replacement: 'return false && ',
+    text: 'else if (isFirst && ',
+    replacement: 'else if (false && ',
+    test: 'test/old-events.test.ts',
+  },
+  {
+    name: 'a new member loses an event that has the Lamport time of an old one',
+    file: 'core/handlers/state-exchange.ts',
+    text: 'events.raiseTimeMin(oldestTime);',
+    replacement: 'events.raiseTimeMin(eventTime);',
     test: 'test/old-events.test.ts',
   },
   {

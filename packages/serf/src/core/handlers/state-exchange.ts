@@ -76,8 +76,9 @@ export class StateExchange {
     // An exchange with ourselves is no meeting with the pool.
     const isFirst = isBelieved && !this.#knowsPool && swim.liveMemberCount > 1;
     this.#knowsPool ||= isFirst;
-    const isIgnoringOld = isBelieved && this.#isIgnoringOld({ isJoin, isFirst });
+    const isIgnoringOld = isBelieved && isJoin && this.#joinCounts.ignoring > 0;
     if (isIgnoringOld) events.raiseTimeMin(message.eventTime);
+    else if (isFirst && !this.#isReplaying(isJoin)) this.#markAsSeen(message);
     // Events from before the first join are not missed. An exchange with ourselves is no join.
     if (!missed.hasStarted) {
       if (swim.liveMemberCount > 1) missed.startAt(eventClock.time);
@@ -93,11 +94,25 @@ export class StateExchange {
     }
   }
 
-  /** An earlier process may have handled the events in the first state. Serf delivers them by default. */
-  #isIgnoringOld({ isJoin, isFirst }: Record<'isJoin' | 'isFirst', boolean>): boolean {
-    if (isJoin && this.#joinCounts.ignoring > 0) return true;
-    if (isJoin && this.#joinCounts.replaying > 0) return false;
-    return isFirst && this.#context.options.replaysOldEvents !== true;
+  #isReplaying(isJoin: boolean): boolean {
+    const isAskedByJoin = isJoin && this.#joinCounts.replaying > 0;
+    return isAskedByJoin || this.#context.options.replaysOldEvents === true;
+  }
+
+  /**
+   * Ignores the events in a state, and all that are older, since an earlier process may have handled
+   * them. Their Lamport times stay open: a member that has not heard of them yet gives the same times
+   * to new events.
+   */
+  #markAsSeen({ eventTime, events: slots }: SerfPushPullMessage): void {
+    const { events, eventClock } = this.#context;
+    let oldestTime = eventTime;
+    for (const slot of slots) {
+      if (slot === undefined || slot.time >= eventTime) continue;
+      oldestTime = Math.min(oldestTime, slot.time);
+      for (const event of slot.events) events.admit(slot.time, event, eventClock.time);
+    }
+    events.raiseTimeMin(oldestTime);
   }
 
   /**
