@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Element, type HTMLInputElement, Window } from 'happy-dom';
@@ -8,8 +10,8 @@ import * as painter from './script-draw.js';
 import { showPage } from './script-main.js';
 import { writePage } from './write-page.js';
 
-/** The page of a run in which `a` crashes at 10 ms, `b` crashes at 20 ms, and the test fails. */
-function openPage() {
+/** A run in which `a` crashes at 10 ms, and `b` crashes at 20 ms. */
+function runWithCrashes(): World {
   const world = new World({ seed: 1 });
   for (const name of ['a', 'b']) world.addNode(name, () => undefined);
   for (const [name, atMs] of [
@@ -20,6 +22,11 @@ function openPage() {
     world.note(name, `<b>${name}</b> is ready`);
     world.crash(name);
   }
+  return world;
+}
+
+/** The page of a world whose test has failed. */
+function openPage(world: World = runWithCrashes()) {
   const folder = mkdtempSync(join(tmpdir(), 'konsul-page-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = writePage(world, join(folder, 'run.html'), { failure: new Error('no answer') });
@@ -87,4 +94,28 @@ test('a click shows the whole event, as text', () => {
   expect(find('#detail').textContent).toBe('10 ms a <b>a</b> is ready');
   find('#events').click();
   expect(find('#detail').textContent).toBe('');
+});
+
+test('a listed call is shown as text, and a click leads to its first request', async () => {
+  const path = '/<b>pay</b>';
+  await using world = new World({ seed: 1, interceptsNodeApis: true });
+  world.addNode('bank', () => {
+    const server = http.createServer((request, response) => {
+      response.statusCode = request.url === path ? 503 : 200;
+      response.end();
+    });
+    server.listen(80);
+  });
+  world.addNode('shop', async () => {
+    for (const one of ['/menu', path, path, '/menu']) {
+      const [response] = await once(http.get({ host: 'bank', path: one }), 'response');
+      response.resume();
+    }
+  });
+  await world.runForAsync(1_000);
+  const { find, focus } = openPage(world);
+  const [atMs, ...words] = find('#calls pre').textContent.split(' ');
+  expect(words.join(' ')).toBe(`shop > bank:80 GET ${path}: sent 2 times, 2 failed`);
+  find('#calls button').click();
+  expect(focus()).toMatch(new RegExp(`^${atMs} shop .*GET ${path}`));
 });
