@@ -103,3 +103,9 @@ test('the default logger prints no lower levels, and escapes the strings of peer
     ),
   ]);
 });
+
+test('the default logger escapes the control characters in a message', () => {
+  const lines = loggedLines();
+  hostOutputs({}).logger.warn('refused \u001b[2J');
+  expect(lines).toEqual([expect.stringMatching(/^konsul warn: refused [ -~]+\[2J$/)]);
+});

@@ -38,6 +38,20 @@ async function poolWithEvent(options: MemberOptions = {}) {
   return { pools, world, send, listen, restart, join, leave };
 }
 
+/** The members a, b and c, which have not met yet, and the names of the events that c gets. */
+async function newMembers(seed: number) {
+  const pools = new DeployedPools('serf', seed);
+  const { world } = pools;
+  const serf = (name: string): Serf => pools.member(name) as Serf;
+  const join = (from: string, to: string): Promise<number> =>
+    serf(from).join([world.addressOf(to)]);
+  pools.add(['a', 'b', 'c']);
+  await pools.run(100);
+  const names: string[] = [];
+  serf('c').on('user-event', ({ name }) => names.push(name));
+  return { pools, world, serf, join, names };
+}
+
 describe('a restarted member', () => {
   test.each([
     ['it joins', {}, 'a', 'b'],
@@ -97,6 +111,21 @@ describe('a restarted member', () => {
   });
 });
 
+test('a snapshot that has kept only its own member keeps no pool', async () => {
+  const { pools, world, serf } = await newMembers(1);
+  pools.add(['d'], { snapshotPath: '/serf' });
+  await world.complete(serf('a').userEvent('old'));
+  await pools.run(5_000);
+  world.crash('d', { type: 'process' });
+  world.restart('d');
+  const names: string[] = [];
+  serf('d').on('user-event', ({ name }) => names.push(name));
+  await pools.run(100);
+  await world.complete(serf('d').join([world.addressOf('a')]));
+  await pools.run(100);
+  expect(names).toEqual([]);
+});
+
 test('a member gets the events of a partition once it has healed', async () => {
   const { pools, world, send, listen } = await poolWithEvent();
   const names = listen();
@@ -118,19 +147,6 @@ test('a member off loopback needs a label or a key', () => {
 
 describe('a new member gets an event that was sent after its join', () => {
   const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
-
-  async function newMembers(seed: number) {
-    const pools = new DeployedPools('serf', seed);
-    const { world } = pools;
-    const serf = (name: string): Serf => pools.member(name) as Serf;
-    const join = (from: string, to: string): Promise<number> =>
-      serf(from).join([world.addressOf(to)]);
-    pools.add(['a', 'b', 'c']);
-    await pools.run(100);
-    const names: string[] = [];
-    serf('c').on('user-event', ({ name }) => names.push(name));
-    return { pools, world, serf, join, names };
-  }
 
   test.each(SEEDS)('by a member that has not heard of an earlier event (seed %d)', async (seed) => {
     const { pools, world, serf, join, names } = await newMembers(seed);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { SimCluster } from './support/sim-cluster.js';
+import { SimCluster, type SimClusterOptions } from './support/sim-cluster.js';
 
 const COUNT = 24;
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -10,12 +10,18 @@ interface Arrival {
   readonly atMs: number;
 }
 
-/** A cluster that is too large for gossip to reach everybody. */
-async function largeCluster(onArrival?: (cluster: SimCluster, arrival: Arrival) => void) {
+interface Options extends Pick<SimClusterOptions, 'tuning'> {
+  /** By default too many members for gossip to reach everybody. */
+  readonly count?: number;
+  readonly onArrival?: (cluster: SimCluster, arrival: Arrival) => void;
+}
+
+async function startCluster({ count = COUNT, tuning = {}, onArrival }: Options = {}) {
   const arrivals: Arrival[] = [];
   const sentAtMs: number[] = [];
   const cluster: SimCluster = new SimCluster({
     seed: 1,
+    tuning,
     observe(name, atMs, effect) {
       if (effect.type === 'send' && name === 'n0') sentAtMs.push(atMs);
       if (effect.type !== 'notify' || effect.event.type !== 'user-message') return;
@@ -24,7 +30,7 @@ async function largeCluster(onArrival?: (cluster: SimCluster, arrival: Arrival) 
       onArrival?.(cluster, arrival);
     },
   });
-  await cluster.grow(COUNT);
+  await cluster.grow(count);
   const broadcast = (from: string, text: string, name?: string): void =>
     cluster.node(from).give({ type: 'broadcast', payload: bytesOf(text), ...(name && { name }) });
   const reached = (text: string): number =>
@@ -34,7 +40,7 @@ async function largeCluster(onArrival?: (cluster: SimCluster, arrival: Arrival) 
 
 describe('above 17 members, a broadcast', () => {
   test('reaches every member, also if another member has sent the same payload before', async () => {
-    const { cluster, arrivals, broadcast, reached } = await largeCluster();
+    const { cluster, arrivals, broadcast, reached } = await startCluster();
     for (const from of ['n0', 'n1']) {
       arrivals.length = 0;
       broadcast(from, 'reload');
@@ -45,10 +51,12 @@ describe('above 17 members, a broadcast', () => {
 
   test('that each receiver passes on goes to all only once', async () => {
     const relays = new Set(['n0']);
-    const { cluster, arrivals, broadcast } = await largeCluster((running, { name, text }) => {
-      if (relays.has(name)) return;
-      relays.add(name);
-      running.node(name).give({ type: 'broadcast', payload: bytesOf(text) });
+    const { cluster, arrivals, broadcast } = await startCluster({
+      onArrival(running, { name, text }) {
+        if (relays.has(name)) return;
+        relays.add(name);
+        running.node(name).give({ type: 'broadcast', payload: bytesOf(text) });
+      },
     });
     broadcast('n0', 'news');
     await cluster.run(3_000);
@@ -58,7 +66,7 @@ describe('above 17 members, a broadcast', () => {
   });
 
   test('is paced in a burst, shares packets, and is replaced by one with its name', async () => {
-    const { cluster, sentAtMs, broadcast, reached } = await largeCluster();
+    const { cluster, sentAtMs, broadcast, reached } = await startCluster();
     const texts = Array.from({ length: 30 }, (_, number) => String(number).padEnd(400));
     sentAtMs.length = 0;
     broadcast('n0', 'old', 'state');
@@ -71,8 +79,41 @@ describe('above 17 members, a broadcast', () => {
     expect(sentAtMs.length).toBeLessThan((texts.length * COUNT) / 2);
   });
 
+  test('goes to all just after another payload of its length has arrived', async () => {
+    const { cluster, broadcast, reached } = await startCluster();
+    broadcast('n0', 'ping');
+    await cluster.run(100);
+    broadcast('n1', 'pong');
+    await cluster.run(100);
+    expect(reached('pong')).toBe(COUNT - 1);
+  });
+
+  test('is replaced by one with its name while it is being sent', async () => {
+    const { cluster, broadcast, reached } = await startCluster();
+    // Each of these fills a packet, so that the first batch ends in the middle of the third.
+    const texts = ['first', 'second', 'old'].map((text) => text.padEnd(1_000));
+    for (const text of texts) broadcast('n0', text, text.trim());
+    await cluster.run(5);
+    broadcast('n0', 'new', 'old');
+    await cluster.run(100);
+    expect(reached('new')).toBe(COUNT - 1);
+    expect(reached('old'.padEnd(1_000))).toBeLessThan(COUNT - 1);
+  });
+
+  test('displaces the oldest one when broadcastCountMax of them wait', async () => {
+    const { cluster, broadcast, reached } = await startCluster({
+      tuning: { broadcastCountMax: 2 },
+    });
+    const texts = ['a', 'b', 'c'];
+    cluster.node('n0').give({ type: 'datagrams-blocked' });
+    for (const text of texts) broadcast('n0', text);
+    cluster.node('n0').give({ type: 'datagrams-writable' });
+    await cluster.run(100);
+    expect(texts.map((text) => reached(text) === COUNT - 1)).toEqual([false, true, true]);
+  });
+
   test('waits while datagrams are blocked', async () => {
-    const { cluster, broadcast, reached } = await largeCluster();
+    const { cluster, broadcast, reached } = await startCluster();
     cluster.node('n0').give({ type: 'datagrams-blocked' });
     broadcast('n0', 'late');
     await cluster.run(50);
@@ -81,4 +122,12 @@ describe('above 17 members, a broadcast', () => {
     await cluster.run(100);
     expect(reached('late')).toBe(COUNT - 1);
   });
+});
+
+test('in a small cluster, only gossip sends a broadcast', async () => {
+  const { cluster, arrivals, broadcast, reached } = await startCluster({ count: 3 });
+  broadcast('n0', 'news');
+  await cluster.run(5_000);
+  // Gossip sends each payload four times at this size.
+  expect([reached('news'), arrivals.length]).toEqual([2, 4]);
 });

@@ -3,6 +3,7 @@ import http from 'node:http';
 import { describe, expect, test } from 'vitest';
 import { CallLog } from './call-log.js';
 import { runWorld } from './explain-run.js';
+import { HttpCalls } from './http-calls.js';
 
 type Outcome = 'ok' | 'failed' | 'lost';
 
@@ -62,6 +63,21 @@ describe('the list of calls', () => {
       '9992 more',
     ]);
   });
+});
+
+test('HTTP requests are equal by their bodies, and an informational response answers none', () => {
+  const log = new CallLog();
+  const calls = new HttpCalls(log);
+  for (const [atMs, body] of ['one', 'two', 'two'].entries()) {
+    const bytes = Buffer.from(`POST /pay HTTP/1.1\r\nAttempt: ${atMs}\r\n\r\n${body}`);
+    const request = { caller: 'a', callee: 'b:80', from: 'a:1', to: 'b:80', atMs, bytes };
+    calls.onSent({ ...request, summary: 'POST /pay' });
+    for (const summary of ['100 Continue', '503 Service Unavailable'])
+      calls.onSent({ ...request, from: 'b:80', to: 'a:1', summary })?.();
+  }
+  expect(log.notable().shown.map(({ text }) => text)).toEqual([
+    '1.000 a > b:80 POST /pay: sent 2 times, 2 failed',
+  ]);
 });
 
 test('an error lists a repeated HTTP request, long after the trace has dropped it', async () => {
