@@ -102,6 +102,18 @@ test.each([
   expect(() => connectStore({ name: 'certificates', tls })).toThrow(text);
 });
 
+test('credentials that verify no server name need peerNames', async () => {
+  const credentials = async (options) =>
+    createTlsCredentials({ ...(await issuePem()), isServerNameVerified: false, ...options });
+  const tls = await credentials({});
+  const text = /add peerNames: \['shop.example.com'\].* peerNames: 'any'/;
+  await expect(start({ tls })).rejects.toThrow(text);
+  expect(() => connectStore({ name: 'certificates', tls })).toThrow(text);
+  const { cluster } = await start({ tls: await credentials({ peerNames: ['member'] }) });
+  const second = await start({ tls: await credentials({ peerNames: 'any' }), peers: cluster.name });
+  expect(second.cluster.members()).toHaveLength(2);
+});
+
 test.each([undefined, 'ECONNRESET'])(
   'a handshake that is cut off with %s is no refusal',
   (code) => {

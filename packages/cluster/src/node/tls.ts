@@ -26,6 +26,9 @@ const SALT = 'konsul cluster 1';
 const NAMES_MISSING =
   "tls.names is missing. Add names: ['shop.example.com'], with the DNS names in the certificates of all members and clients. " +
   "Or add names: 'any', so that every certificate of the CA may join, as in 0.10";
+const PEER_NAMES_MISSING =
+  "tls verifies no names. In createTlsCredentials, add peerNames: ['shop.example.com'], with the DNS names in the certificates of all members and clients. " +
+  "Or add peerNames: 'any', so that every certificate of the CA may join, as in 0.10";
 
 const CERTIFICATE_RULES: OptionRules<ClusterCertificates> = {
   required: {
@@ -46,11 +49,11 @@ export function credentialsOf(options: ClusterOptions): TlsCredentials | undefin
   const { name, secret, tls, network } = options;
   if (tls !== undefined && secret !== undefined) refuseOption('give secret or tls, not both');
   if (network !== undefined) return undefined;
+  checkNames(tls);
   if (tls !== undefined && 'acceptOptions' in tls) {
     if (tls.acceptOptions().rejectUnauthorized !== false) return tls;
     refuseOption('tls must not set isDiallerVerified to false, or anybody could join');
   }
-  checkNames(tls);
   const material = tls === undefined ? materialOf(name, secretsOf(options)) : pemOf(tls);
   try {
     // A member's name is an address that changes, so no certificate can have it.
@@ -58,7 +61,7 @@ export function credentialsOf(options: ClusterOptions): TlsCredentials | undefin
       ...material,
       minVersion: 'TLSv1.3',
       isServerNameVerified: false,
-      ...(tls === undefined || tls.names === 'any' ? {} : { peerNames: tls.names }),
+      peerNames: tls?.names ?? 'any',
     });
   } catch (error) {
     if (isRpcError(error)) refuseOption(`tls: ${error.detail}`);
@@ -66,9 +69,14 @@ export function credentialsOf(options: ClusterOptions): TlsCredentials | undefin
   }
 }
 
-/** @throws ClusterError INVALID_CONFIG for certificates in PEM without valid `names`. */
+/** @throws ClusterError INVALID_CONFIG for certificates without a valid choice of the names that may join. */
 export function checkNames(tls: ClusterOptions['tls']): void {
-  if (tls === undefined || 'acceptOptions' in tls || tls.names === 'any') return;
+  if (tls === undefined) return;
+  if ('acceptOptions' in tls) {
+    if (tls.isServerNameVerified === false && tls.peerNames === undefined)
+      refuseOption(PEER_NAMES_MISSING);
+    return;
+  }
   const problem = tls.names === undefined ? NAMES_MISSING : peerNamesRule(tls.names, 'tls.names');
   if (problem !== undefined) refuseOption(problem);
 }

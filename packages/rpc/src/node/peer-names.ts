@@ -5,9 +5,10 @@ import { withFault } from './dial-fault.js';
 export const peerNamesRule: OptionRule = option.rule(
   'a list of DNS names, such as shop.example.com or *.shop.example.com',
   (value) =>
-    Array.isArray(value) &&
-    value.length > 0 &&
-    value.every((name) => typeof name === 'string' && /^(\*\.)?[^*,]+$/.test(name)),
+    value === 'any' ||
+    (Array.isArray(value) &&
+      value.length > 0 &&
+      value.every((name) => typeof name === 'string' && /^(\*\.)?[^*,]+$/.test(name))),
 );
 
 /**

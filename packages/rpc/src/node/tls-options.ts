@@ -59,9 +59,9 @@ export interface TlsChecks {
   readonly isServerNameVerified?: boolean;
   /**
    * Both ends refuse a certificate that has none of these DNS names, whatever `isServerNameVerified` says.
-   * In `*.shop.example.com`, the star stands for one label. Default: no such check.
+   * In `*.shop.example.com`, the star stands for one label. `'any'` and the default make no such check.
    */
-  readonly peerNames?: readonly string[];
+  readonly peerNames?: readonly string[] | 'any';
   /**
    * The advice that ends the error about a certificate without the wanted name, for programs with a
    * setting of their own; empty for none. The default names `isServerNameVerified`.
@@ -79,7 +79,7 @@ export interface TlsOptions extends TlsMaterial, TlsChecks {}
  * The certificates in use. By default both ends prove their identity. `reload` can replace the
  * certificates.
  */
-export interface TlsCredentials {
+export interface TlsCredentials extends Pick<TlsChecks, 'isServerNameVerified' | 'peerNames'> {
   /**
    * The TLS options of a listener.
    *
@@ -166,7 +166,8 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
   const { isServerNameVerified = true, isDiallerVerified = true } = options;
   const listeners = new Set<() => void>();
   let loaded = load(options, minVersion);
-  const { nameAdvice = NAME_ADVICE, peerNames } = options;
+  const { nameAdvice = NAME_ADVICE } = options;
+  const peerNames = options.peerNames === 'any' ? undefined : options.peerNames;
   const checkListed = (peer: PeerCertificate): Error | undefined =>
     peerNames && checkPeerName(peer, peerNames);
   // The port decides about a peer without a trusted certificate.
@@ -182,6 +183,8 @@ export function createTlsCredentials(options: TlsTrust & TlsChecks): TlsCredenti
   };
 
   return {
+    isServerNameVerified,
+    ...(options.peerNames && { peerNames: options.peerNames }),
     acceptOptions() {
       if (loaded.pem.cert === undefined)
         throw new RpcError('INVALID_TLS', 'to be served TLS needs a certificate of its own');
