@@ -12,14 +12,12 @@ import {
 /**
  * Whether this server may ask for votes: it is a voter in the current configuration, or would be
  * one again if the latest, uncommitted configuration were rolled back. It may not while it leads,
- * while its disk is stalled, while it installs a snapshot, or as the only voter of an outdated
- * configuration.
+ * while its disk is stalled, or while it installs a snapshot.
  *
  * Source: dissertation, section 4.2.2.
  */
 export function mayCampaign(state: RaftState): boolean {
   if (state.role.type === 'leader' || state.isStorageStalled) return false;
-  if (state.isOnlyVoterOfPast) return false;
   if (state.incoming !== undefined && state.incoming.stage !== 'receiving') return false;
   if (state.isSelfVoter) return true;
   const { index } = state.configurations.latest;
@@ -89,7 +87,9 @@ export function countVotes(state: RaftState): void {
   if (role.type !== 'pre-candidate' && role.type !== 'candidate') return;
   const result = voteResult(state.configuration, role.votes);
   if (result === 'pending') return;
-  if (result === 'lost') {
+  // Servers that are being filled again can be a quorum of the outdated configuration in their logs.
+  const isOutdated = role.type === 'pre-candidate' && state.lacksCommittedEntries;
+  if (result === 'lost' || isOutdated) {
     const reason = role.type === 'candidate' ? 'election-lost' : 'pre-vote-lost';
     becomeFollower(state, { term: state.term, leader: undefined, reason });
     return;

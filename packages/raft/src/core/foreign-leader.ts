@@ -38,7 +38,7 @@ export function findForeignLeader(
   // keeps leading until the removal is committed, and may need our vote to finish it.
   const isOurs = message.from === state.leader || message.from === state.votedFor;
   if (isThisTerm && isOurs) return undefined;
-  if (!isOnlyVoter(state) || state.isOnlyVoterOfPast) return undefined;
+  if (!isOnlyVoter(state) || state.lacksCommittedEntries) return undefined;
   return message.term > state.term ? 'other-group' : 'stale-leader';
 }
 

@@ -27,7 +27,7 @@ export function onAppendRequest(state: RaftState, request: AppendRequest): void 
     noteDivergence(state, request.from);
     return;
   }
-  state.leaderCommitIndex = Math.max(state.leaderCommitIndex, request.commitIndex);
+  state.leaderCommitIndex = request.commitIndex;
   if (request.previousIndex < state.commitIndex) {
     acceptBehindCommit(state, request);
     return;
