@@ -39,7 +39,6 @@ export class PeerLogs {
   #cancelRead: Cancel | undefined;
   #isUnsaved = false;
   #isSaving = false;
-  #isReading = false;
 
   constructor(
     environment: RaftEnvironment<unknown>,
@@ -157,21 +156,19 @@ export class PeerLogs {
     if (awaited.length > 0) this.#reviewAfter(REVIEW_MS);
   }
 
+  /** Reads may overlap: a lost answer must not delay a server that has just become a voter. */
   async #catchUp(): Promise<void> {
     const { id, clock } = this.#environment;
     const [own, member] = [this.own(), this.#member];
-    if (own === undefined || own.hasCaughtUp || this.#isReading) return;
+    if (own === undefined || own.hasCaughtUp) return;
     if (member?.isRunning !== true || member.status().leader === undefined) return;
-    this.#cancelRead?.();
-    this.#isReading = true;
     try {
       await member.reads.read(undefined);
-      this.#record(id, own.id);
+      if (this.#known.get(id) !== own.id) this.#record(id, own.id);
     } catch {
       if (!member.isRunning) return;
+      this.#cancelRead?.();
       this.#cancelRead = clock.schedule(clock.nowMs() + READ_RETRY_MS, () => void this.#catchUp());
-    } finally {
-      this.#isReading = false;
     }
   }
 }
