@@ -1,4 +1,4 @@
-import { onTestFinished, vi } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 
 /** Collects the lines that the default logger prints until the running test ends. */
 export function loggedLines(): string[] {
@@ -8,4 +8,10 @@ export function loggedLines(): string[] {
   });
   onTestFinished(() => spy.mockRestore());
   return lines;
+}
+
+/** Fails the running test unless the default logger prints this text from here on. */
+export function expectLogged(text: string): void {
+  const lines = loggedLines();
+  onTestFinished(() => expect(lines).toContainEqual(expect.stringContaining(text)));
 }

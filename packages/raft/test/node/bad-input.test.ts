@@ -1,7 +1,7 @@
 import { type ByteStream, type Metrics, seededRng } from '@konsul/runtime';
 import { MemoryNetwork, VirtualClock } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
-import { expectWarning } from '../../../../test/support/warnings.js';
+import { expectLogged } from '../../../../test/support/logged-lines.js';
 import {
   createRaft,
   createStreamRaftTransport,
@@ -292,7 +292,7 @@ describe('a disk that is full or fails', () => {
   ] as const)(
     'at $operation with $code ends the node for good, and is not tried again (R64)',
     async (fault) => {
-      expectWarning(`[STORAGE_FAILED] /raft/log: ${fault.code}`);
+      expectLogged(`[STORAGE_FAILED] /raft/log: ${fault.code}`);
       const { cluster, server } = await failing(fault);
       // The disk failed only once, so a store that retried would succeed. The node must refuse the
       // command anyway.

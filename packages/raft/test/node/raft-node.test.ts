@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { expectWarning } from '../../../../test/support/warnings.js';
+import { expectLogged } from '../../../../test/support/logged-lines.js';
 import {
   createMemoryLogStore,
   createMemoryRaftNetwork,
@@ -380,7 +380,7 @@ describe('starting and stopping', () => {
 
 describe('faults', () => {
   it('silence a node whose disk fails, and the others continue (R64)', async () => {
-    expectWarning('[STORAGE_FAILED] /raft/log: EIO');
+    expectLogged('[STORAGE_FAILED] /raft/log: EIO');
     const cluster = new VirtualCluster();
     const leader = await cluster.found(['a', 'b', 'c']);
     const faults: unknown[] = [];
@@ -395,7 +395,7 @@ describe('faults', () => {
   });
 
   it('stop a node whose state machine throws (R70)', async () => {
-    expectWarning('[STATE_MACHINE_FAILED] division by zero');
+    expectLogged('[STATE_MACHINE_FAILED] division by zero');
     const cluster = new VirtualCluster();
     const server = await cluster.found(['a']);
     const faults: unknown[] = [];
@@ -411,7 +411,7 @@ describe('faults', () => {
   });
 
   it('lead to no answer if the state machine returns too few results', async () => {
-    expectWarning('[STATE_MACHINE_FAILED] apply gave 1 results for 2 commands');
+    expectLogged('[STATE_MACHINE_FAILED] apply gave 1 results for 2 commands');
     const cluster = new VirtualCluster();
     const server = await cluster.found(['a']);
     const { machine } = server;
@@ -425,7 +425,7 @@ describe('faults', () => {
   });
 
   it('end a requested snapshot', async () => {
-    expectWarning('[STORAGE_FAILED] /raft/log: EIO');
+    expectLogged('[STORAGE_FAILED] /raft/log: EIO');
     const cluster = new VirtualCluster();
     const server = await cluster.found(['a']);
     await fill(cluster, server, [1, 3]);

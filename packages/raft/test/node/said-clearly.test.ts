@@ -10,7 +10,7 @@ import {
 } from '@konsul/runtime/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freeEndpoint } from '../../../../test/support/free-port.js';
-import { expectWarning } from '../../../../test/support/warnings.js';
+import { expectLogged } from '../../../../test/support/logged-lines.js';
 import {
   createFileSnapshotStore,
   createMemoryRaftNetwork,
@@ -188,7 +188,7 @@ describe('an error tells the caller', () => {
   });
 
   it('that a state machine returned no result, and that the node is no longer the leader', async () => {
-    expectWarning('[STATE_MACHINE_FAILED] apply gave');
+    expectLogged('[STATE_MACHINE_FAILED] apply gave');
     for (const [given, name] of [
       [undefined, 'undefined'],
       [5, 'a number'],

@@ -158,7 +158,7 @@ export interface LockOptions extends WaitOptions {
   readonly ifFree?: boolean | undefined;
   /**
    * With false, only the writes that get the lock's signal depend on the lock. Default true: so does every
-   * write that the function begins before it settles.
+   * write that the function begins before it settles, except one with the signal of a job or another lock.
    */
   readonly fencesWrites?: boolean | undefined;
 }
