@@ -15,8 +15,13 @@ export function isCalledByJest(): boolean {
   const { stackTraceLimit, prepareStackTrace } = Error;
   Error.stackTraceLimit = Number.POSITIVE_INFINITY;
   // Jest's own formatter reads files.
-  Error.prepareStackTrace = (_, frames) => frames.map((frame) => frame.getFileName()).join('\n');
+  Error.prepareStackTrace = (_, frames) => frames.map(fileOf).join('\n');
   const stack = String(new Error().stack);
   Object.assign(Error, { stackTraceLimit, prepareStackTrace });
   return JEST_TOOLS.test(stack) || JEST_LOADER.test(stack);
+}
+
+/** A wrapper of `RealIoGuard` stands between a function of Node and its caller, and counts as that function. */
+function fileOf(frame: NodeJS.CallSite): string | null | undefined {
+  return frame.getFunctionName() === 'applyWatched' ? 'node:fs' : frame.getFileName();
 }

@@ -56,7 +56,8 @@ export function unguarded<Value>(work: () => Value): Value {
 }
 
 function watch({ owner, name, call, reaction }: WatchedFunction): void {
-  const apply = (real: () => unknown, self: unknown, values: unknown[]): unknown => {
+  // `isCalledByJest` knows this function by its name.
+  const applyWatched = (real: () => unknown, self: unknown, values: unknown[]): unknown => {
     const fail = running.at(-1);
     const wanted = fail === undefined ? 'allow' : reaction(values);
     if (wanted === 'allow') return Reflect.apply(real, self, values);
@@ -70,7 +71,7 @@ function watch({ owner, name, call, reaction }: WatchedFunction): void {
     // Node's functions call each other, and only the outer call is the program's.
     return unguarded(() => Reflect.apply(real, self, values));
   };
-  Reflect.set(owner, name, new Proxy(Reflect.get(owner, name), { apply }));
+  Reflect.set(owner, name, new Proxy(Reflect.get(owner, name), { apply: applyWatched }));
 }
 
 function refusalOf(call: string): Error {

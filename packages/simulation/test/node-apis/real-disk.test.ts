@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import v8 from 'node:v8';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { World } from '../../src/index.js';
+import { World } from '../../src/index.js';
 import { binding } from '../../src/node-apis/internals.js';
 import { emptyWorld, writeProgram } from '../programs/program-files.js';
 import { contentOf } from './files/calls.js';
@@ -150,6 +150,8 @@ it('import() reads real modules past the faults of a disk, and refuses the nodeâ
 it('Jestâ€™s loader and cache use real files past the faults of a disk, but its modules do not', async () => {
   vi.stubEnv('JEST_WORKER_ID', '1');
   onTestFinished(() => void vi.unstubAllEnvs());
+  // An earlier world that intercepts nothing leaves its wrappers around Node's functions.
+  new World({ seed: 1 }).run(1);
   const loader = writeProgram({
     'node_modules/jest-runtime/index.js': `const { copyFileSync } = require('fs'), save = require('@jest/transform');
       module.exports = (path, run) => { copyFileSync(path, path + '.copy'); save(path + '.cache', 'code'); run(); };`,
