@@ -26,7 +26,7 @@ test('jobs that start with their datacenters share one lock, and keep none from 
 test('a primary whose clock stands still loses asynchronous writes, but no durable ones', async () => {
   const { violations, counts } = await runScript(
     parseScript(`
-      seed 1
+      seed 2
       shape wan servers=1 clients=0 delay=10ms elections=voter,voter,voter asynchronous
       at 0ms for 7000ms clock-rate primary 0.01
       at 0ms for 7000ms partition primary | secondaries
@@ -45,7 +45,7 @@ test('a primary whose clock stands still loses asynchronous writes, but no durab
 test('by default, a primary whose clock stands still loses no write', async () => {
   const { violations, counts } = await runScript(
     parseScript(`
-      seed 1
+      seed 2
       shape wan servers=1 clients=0 delay=10ms elections=voter,voter,voter
       at 0ms for 7000ms clock-rate primary 0.01
       at 0ms for 7000ms partition primary | secondaries

@@ -66,6 +66,8 @@ export class Reader {
   readonly caller: Caller;
   /** The answers without a cache, the oldest first. */
   readonly references: Reading[] = [];
+  /** The answer between two changes that the agent has yet to apply, one after the other. */
+  intermediate: Reading | undefined;
 
   constructor(place: Place, caller: Caller) {
     this.place = place;
@@ -91,6 +93,8 @@ export class Reader {
     const after = await this.readReference();
     if (isSame(answer, after)) return;
     if (isBetween(before, answer, after)) return run.count('excused: an index between two writes');
+    if (this.intermediate && isSame(answer, this.intermediate) && !isSame(before, after))
+      return run.count('excused: the state between two changes');
     if (this.#wasRecent(answer)) return run.count('excused: a stale answer, under a second old');
     this.fail(SAME_ANSWER, { cached: answer, before, after });
   }

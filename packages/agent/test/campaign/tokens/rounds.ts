@@ -253,6 +253,7 @@ class Rounds {
       world.pause(agent.name);
       await this.#apply(round);
       await Promise.all(readers.map((reader) => reader.readReference(run.agent('dc1'))));
+      for (const reader of readers) reader.intermediate = reader.latest;
       await this.#operator.changeData(this.#datacenter, question);
       world.resume(agent.name);
       await sleep(run.oneOf(0, 50));
@@ -266,6 +267,7 @@ class Rounds {
       widen();
     } else await this.#apply(round);
     await this.#compareAll(readers);
+    for (const reader of readers) reader.intermediate = undefined;
   }
 
   /**
