@@ -72,8 +72,8 @@ export async function bullSide(connection, name, settings, handler) {
   });
   return {
     async add(data, { id, priority, delayMs, attempts, backoffMs }) {
-      // In BullMQ, a done job that is kept blocks its id.
-      if ((await stateOf(id)) === 'done') await queue.remove(id);
+      // In BullMQ, a job that has ended and is kept blocks its id.
+      if (['done', 'failed'].includes(await stateOf(id))) await queue.remove(id);
       const options = {
         jobId: id,
         priority,
