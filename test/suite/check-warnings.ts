@@ -4,6 +4,8 @@ import { forgetWarnings } from '../../packages/runtime/src/warn-once.js';
 import { checkWarnings, noteWarning } from '../support/warnings.js';
 
 const OWN_TYPES = ['KonsulWarning', 'ContractWarning'];
+/** A majority would carry on without a Raft server that stops, so a test might not notice. */
+const STOPPED = /^konsul error: the node stopped because of an error/;
 const { emitWarning } = process;
 
 process.emitWarning = (warning: string | Error, ...rest: unknown[]): void => {
@@ -18,7 +20,9 @@ process.emitWarning = (warning: string | Error, ...rest: unknown[]): void => {
 if (console.error.name !== 'printOthers') {
   const { error: print } = console;
   console.error = function printOthers(...values: unknown[]): void {
-    if (!/^konsul (warn|error): /.test(String(values[1]))) print(...values);
+    const line = String(values[1]);
+    if (STOPPED.test(line)) process.emitWarning(line, 'KonsulWarning');
+    else if (!/^konsul (warn|error): /.test(line)) print(...values);
   };
 }
 

@@ -320,6 +320,7 @@ describe('a caller with a plain allow', () => {
     await expect.poll(isRead).toBe(true);
     setRules({ ...ofAnother, DestinationName: '*' });
     await expect.poll(isRead).toBe(false);
+    expect(String(await allOf(openTo(port).end(forging)))).toMatch(/ 200 .*URI=forged$/s);
   });
 
   test('keeps its connection through further changes of the intentions', async () => {

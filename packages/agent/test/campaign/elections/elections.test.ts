@@ -52,7 +52,12 @@ test('by default, a primary whose clock stands still loses no write', async () =
       at 4000ms for 2000ms workload writes`),
   );
   expect(describeViolations(violations)).toBe('');
-  expect(Object.keys(counts)).toContain('writes: default writes done');
+  expect(Object.keys(counts)).toEqual(
+    expect.arrayContaining([
+      'elections: looks at two open primaries that the guide excuses',
+      'writes: default writes done',
+    ]),
+  );
   expect(Object.keys(counts).filter((name) => name.includes('writes lost'))).toEqual([]);
 });
 

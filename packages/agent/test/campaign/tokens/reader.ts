@@ -66,8 +66,8 @@ export class Reader {
   readonly caller: Caller;
   /** The answers without a cache, the oldest first. */
   readonly references: Reading[] = [];
-  /** The answer between two changes that the agent has yet to apply, one after the other. */
-  intermediate: Reading | undefined;
+  /** The answers before and between two changes that the agent has yet to apply, one after the other. */
+  catchUp: { readonly old: Reading; readonly between: Reading } | undefined;
 
   constructor(place: Place, caller: Caller) {
     this.place = place;
@@ -93,7 +93,7 @@ export class Reader {
     const after = await this.readReference();
     if (isSame(answer, after)) return;
     if (isBetween(before, answer, after)) return run.count('excused: an index between two writes');
-    if (this.intermediate && isSame(answer, this.intermediate) && !isSame(before, after))
+    if (this.#isCatchingUp(before, answer))
       return run.count('excused: the state between two changes');
     if (this.#wasRecent(answer)) return run.count('excused: a stale answer, under a second old');
     this.fail(SAME_ANSWER, { cached: answer, before, after });
@@ -152,6 +152,13 @@ export class Reader {
           `--- ${name}, ${sentAtMs.toFixed()}..${atMs.toFixed()} ms\n${text.slice(0, 1500)}`,
       ),
     );
+  }
+
+  /** Whether a stale read has met the agent after the first of two changes, and the one before it had met neither. */
+  #isCatchingUp(before: Reading, answer: Reading): boolean {
+    const { catchUp } = this;
+    if (catchUp === undefined || !this.place.url.includes('stale')) return false;
+    return isSame(before, catchUp.old) && isSame(answer, catchUp.between);
   }
 
   /** Whether a stale answer from another agent's state was still the reference a moment ago. */

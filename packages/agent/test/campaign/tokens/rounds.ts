@@ -252,8 +252,12 @@ class Rounds {
       // The agent learns of both together, and must not show the new data by the old permissions.
       world.pause(agent.name);
       await this.#apply(round);
-      await Promise.all(readers.map((reader) => reader.readReference(run.agent('dc1'))));
-      for (const reader of readers) reader.intermediate = reader.latest;
+      await Promise.all(
+        readers.map(async (reader) => {
+          const old = reader.latest;
+          reader.catchUp = { old, between: await reader.readReference(run.agent('dc1')) };
+        }),
+      );
       await this.#operator.changeData(this.#datacenter, question);
       world.resume(agent.name);
       await sleep(run.oneOf(0, 50));
@@ -267,7 +271,7 @@ class Rounds {
       widen();
     } else await this.#apply(round);
     await this.#compareAll(readers);
-    for (const reader of readers) reader.intermediate = undefined;
+    for (const reader of readers) reader.catchUp = undefined;
   }
 
   /**
