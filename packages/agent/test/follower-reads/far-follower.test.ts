@@ -160,7 +160,11 @@ describe.each(SEEDS)('with seed %i', (seed) => {
           scene.slow([scene.far], othersOf(scene), ms);
           await scene.sleep(seconds * 1000);
           expect(await scene.slowestReadMs()).toBeLessThan(50);
-          expect(scene.moves.map(({ client }) => client).sort()).toEqual(affected.sort());
+          const movesOf = Map.groupBy(scene.moves, ({ client }) => client);
+          expect([...movesOf.keys()].sort()).toEqual(affected.sort());
+          expect(scene.moves.filter(({ to }) => to === scene.far)).toEqual([]);
+          // An agent takes the first server that answers, and at its next check the one that it prefers.
+          for (const moves of movesOf.values()) expect(moves.length).toBeLessThanOrEqual(2);
         },
         10_000,
       );

@@ -172,7 +172,9 @@ test('a query at a server that is cut off never ends with old data, and goes on 
       await put(leader, 'new');
       await federation.sleep(cutMs);
       heal();
-      const expected = cutMs < 20_000 ? [200, 'new'] : [500, 'No cluster leader'];
+      // The error has a prefix if the server has tried the others, and then its own port.
+      const noLeader = expect.stringMatching(/^(rpc error making call: )?No cluster leader$/);
+      const expected = cutMs < 20_000 ? [200, 'new'] : [500, noLeader];
       for (const { answer } of waiting) {
         const { status, text } = await answer;
         expect([status, text]).toEqual(expected);

@@ -135,7 +135,11 @@ test('a federation is split', async () => {
   await federation.run(async () => {
     await dc2.ok('PUT kv/global/a', 'kept');
     expect(await next()).toContain('global tokens, the trust domain');
-    await federation.sleep(1000);
+    // The page says to wait for this.
+    for (const site of [dc3, at('dc4')]) {
+      const roleOf = async () => (await site.ok<{ Role: string }>('GET operator/federation')).Role;
+      await scenario.until(async () => (await roleOf()) === 'none');
+    }
     await next();
     await next();
     expect(await findingsAt(dc2)).toEqual(['removed-still-linked dc3', 'removed-still-linked dc4']);
