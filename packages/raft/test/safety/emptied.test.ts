@@ -111,6 +111,18 @@ describe('an emptied voter', () => {
   });
 });
 
+test('an emptied candidate gets no vote, even with the longest log', () => {
+  const isElected = (isEmptied: boolean): boolean => {
+    const group = new InteractionGroup({ voters: [...'abc'] });
+    for (const id of isEmptied ? 'ab' : '')
+      group.input(id, { type: 'peer-emptied', peer: 'c', logId: 'new' });
+    group.timeout('c');
+    group.stabilize();
+    return group.status('c').role === 'leader';
+  };
+  expect([isElected(false), isElected(true)]).toEqual([true, false]);
+});
+
 describe('a read', () => {
   const READ = { type: 'read-index', token: 1 } as const;
 
