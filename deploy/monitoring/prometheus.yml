@@ -13,6 +13,11 @@ scrape_configs:
     # With access control, send a token that has agent:read on all agents:
     # authorization:
     #   credentials_file: /etc/prometheus/konsul-token
+    # For HTTPS on port 8501 of the servers of dc1:
+    # scheme: https
+    # tls_config:
+    #   ca_file: /etc/prometheus/konsul-ca.pem
+    #   server_name: server.dc1.consul
     static_configs:
       - targets: ["127.0.0.1:8500"]
 
