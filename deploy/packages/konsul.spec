@@ -20,8 +20,9 @@ AutoProv: no
 # From version 4.19 on, rpmbuild makes a package require the owners of its files.
 Provides: user(konsul) group(konsul)
 Requires(pre): /usr/sbin/groupadd /usr/sbin/useradd
+Requires(post): coreutils sed
 # For `systemctl reload`.
-Requires: /usr/bin/kill
+Requires: coreutils grep
 
 %description
 The agent, its commands and its web interface, as one executable that contains
@@ -36,9 +37,15 @@ getent passwd konsul >/dev/null ||
   useradd --system --gid konsul --home-dir /var/lib/konsul --shell /usr/sbin/nologin konsul
 
 %post
+# The argument counts the installed versions, so it is above 1 for an upgrade.
+# Folders that an operator has made keep their owners and modes.
+[ -d /etc/konsul ] || install -d -g konsul -m 0750 /etc/konsul
+[ -d /var/backups/konsul ] || install -d -o konsul -g konsul -m 0750 /var/backups/konsul
+# The package does not own this file, so that no upgrade changes an agent's address or datacenter.
+[ "$1" -gt 1 ] || [ -e /etc/konsul.d/konsul.hcl ] ||
+  install -g konsul -m 0640 /usr/share/konsul/konsul.hcl /etc/konsul.d/konsul.hcl
 # The agent is neither started nor restarted: its role is unknown, and servers must restart in turn.
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || true; fi
-# The argument counts the installed versions, so it is above 1 for an upgrade.
 if [ "$1" -gt 1 ]; then
   # Report a configuration that this release refuses, before a reboot does. konsul.env is no shell
   # script, and this is its only variable that validation reads.
@@ -59,9 +66,12 @@ if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then systemctl daemon-reload ||
 
 %files
 /usr/bin/konsul
+/usr/bin/konsulctl
+/usr/share/konsul
 /usr/lib/systemd/system/konsul.service
 %dir /usr/share/licenses/konsul
 %license /usr/share/licenses/konsul/LICENSES
 # The configuration may hold keys and tokens.
 %dir %attr(0750, root, konsul) /etc/konsul.d
-%config(noreplace) %attr(0640, root, konsul) /etc/konsul.d/konsul.hcl
+# Without this line, rpm would delete the file at an upgrade from a release that owns it.
+%ghost %config(noreplace) %attr(0640, root, konsul) /etc/konsul.d/konsul.hcl

@@ -1,16 +1,26 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 
 const unit = readFileSync(new URL('../../deploy/systemd/konsul.service', import.meta.url), 'utf8');
 
-function settingOf(key: string): string {
-  return new RegExp(`^${key}=(.*)$`, 'm').exec(unit)?.[1] ?? '';
+function settingsOf(key: string): string[] {
+  return unit.match(new RegExp(`(?<=^${key}=).*$`, 'gm')) ?? [];
 }
 
-test.each(['ExecStartPre', 'ExecReload'])('%s fails if the configuration is invalid', (key) => {
-  // Replace `konsul` with `false`, which exits with code 1, as `konsul validate` does for an
-  // invalid configuration.
-  const { status } = spawnSync('sh', ['-c', settingOf(key).replace('/usr/bin/konsul', 'false')]);
-  expect(['0', ...settingOf('SuccessExitStatus').split(' ')]).not.toContain(String(status));
+test('the exit code of a failed start or validation is no success', () => {
+  expect(settingsOf('SuccessExitStatus').join(' ').split(' ')).toEqual(['130', '143']);
+});
+
+test.runIf(process.platform === 'linux')('a reload waits until SIGHUP is caught', async () => {
+  const catchLate = "process.on('SIGHUP', () => process.exit(7))";
+  const program = `setTimeout(() => ${catchLate}, 300); setInterval(() => {}, 1000)`;
+  const agent = spawn(process.execPath, ['-e', program]);
+  onTestFinished(() => void agent.kill());
+  const ended = once(agent, 'exit');
+  const command = settingsOf('ExecReload').at(-1)?.replaceAll('$$', '$') ?? '';
+  const env = { ...process.env, MAINPID: String(agent.pid) };
+  expect(spawnSync('sh', ['-c', command], { env }).status).toBe(0);
+  expect(await ended).toEqual([7, null]);
 });

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { run } from './programs.mjs';
 
 const DEPLOY = fileURLToPath(new URL('../../deploy/', import.meta.url));
+const MONITORING = ['monitoring/{alerts,prometheus}.yml', 'monitoring/dashboards/*.json'];
 
 /**
  * @typedef {object} Contents
@@ -13,7 +14,6 @@ const DEPLOY = fileURLToPath(new URL('../../deploy/', import.meta.url));
  * @property {{ debian: string, gnu: string }} target
  * @property {string} work a folder for temporary files.
  * @property {string} [url] of the repository.
- * @property {string} [configuration] the path of the agent's first configuration.
  */
 
 /**
@@ -32,9 +32,11 @@ function packageVersionOf(version) {
 export function writeDeb(contents, file) {
   const { version, target, url } = contents;
   const tree = writeTree(contents, 'usr/share/doc/konsul/copyright');
+  const needrestart = join(tree, 'etc/needrestart/conf.d/konsul.conf');
+  install(`${DEPLOY}packages/debian/needrestart.conf`, needrestart);
   const paths = fs
     .readdirSync(tree, { recursive: true })
-    .filter((path) => fs.statSync(join(tree, path)).isFile());
+    .filter((path) => fs.lstatSync(join(tree, path)).isFile());
   const bytes = paths.reduce((sum, path) => sum + fs.statSync(join(tree, path)).size, 0);
   for (const name of ['conffiles', 'control', 'postinst', 'prerm', 'postrm']) {
     const mode = name.startsWith('p') ? 0o755 : 0o644;
@@ -76,12 +78,18 @@ export function writeRpm(contents, file) {
 }
 
 /** @returns {string} a new folder with the files as they are installed. */
-function writeTree({ folder, work, configuration = `${DEPLOY}systemd/konsul.hcl` }, licences) {
+function writeTree({ folder, work }, licences) {
   const tree = join(fs.mkdtempSync(join(work, 'package-')), 'tree');
   install(join(folder, 'konsul'), join(tree, 'usr/bin/konsul'), 0o755);
+  fs.symlinkSync('konsul', join(tree, 'usr/bin/konsulctl'));
   install(join(folder, 'LICENSES'), join(tree, licences));
   install(`${DEPLOY}systemd/konsul.service`, join(tree, 'usr/lib/systemd/system/konsul.service'));
-  install(configuration, join(tree, 'etc/konsul.d/konsul.hcl'));
+  fs.mkdirSync(join(tree, 'etc/konsul.d'), { recursive: true });
+  const shared = join(tree, 'usr/share/konsul');
+  install(`${DEPLOY}systemd/konsul.hcl`, join(shared, 'konsul.hcl'));
+  for (const path of fs.globSync(MONITORING, { cwd: DEPLOY })) {
+    install(DEPLOY + path, join(shared, path));
+  }
   return tree;
 }
 

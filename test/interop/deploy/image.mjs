@@ -43,7 +43,7 @@ export async function checkEntrypoint(image, work) {
   const development = new Container(image, { network });
   await until('a certificate', () => api(network, '/v1/agent/connect/ca/leaf/web'));
   assert.match(await (await fetch(`http://${network.address}:8500/ui/`)).text(), /<script/);
-  assert.equal(await development.stop('SIGINT'), 1);
+  assert.equal(await development.stop('SIGINT'), 130);
 
   // The volume is like a new disk: it belongs to root, and has a lost+found.
   const volume = `${work}/volume`;

@@ -5,9 +5,9 @@ import { EXECUTABLE, ROOT, run } from './containers.mjs';
 
 /**
  * The highest accepted exposure score from systemd-analyze, out of 100. A unit without any
- * protection scores about 90.
+ * protection scores about 90. The unit forgoes the settings that hide something from script checks.
  */
-const EXPOSURE_MAX = 20;
+const EXPOSURE_MAX = 28;
 
 export async function checkUnit(work) {
   const folder = `${ROOT}deploy/systemd`;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { writeDeb, writeRpm } from '../../../tools/downloads/system-packages.mjs';
 import { targetOf } from '../../../tools/downloads/targets.mjs';
-import { api, ROOT } from '../deploy/containers.mjs';
+import { api } from '../deploy/containers.mjs';
 import { run } from '../publish/programs.mjs';
 import { until } from '../serf-processes.mjs';
 import { DebianMachine } from './debian-machine.mjs';
@@ -14,15 +14,12 @@ const ROLE =
   'server = true\ninsecure = true\nbootstrap_expect = 1\nclient_addr = "0.0.0.0"\nui = true\n';
 const NUMBERS = VERSION.split('-')[0];
 
-/** The contents of a package of another version, whose configuration differs from the release's. */
+/** The contents of a package of another version. */
 function contentsOf(version, work, writeProgram) {
   const folder = fs.mkdtempSync(`${work}/contents-`);
   writeProgram(`${folder}/konsul`);
   fs.writeFileSync(`${folder}/LICENSES`, '');
-  const configuration = `${folder}/konsul.hcl`;
-  const text = fs.readFileSync(`${ROOT}deploy/systemd/konsul.hcl`, 'utf8');
-  fs.writeFileSync(configuration, `# ${version}\n${text}`);
-  return { folder, version, work, configuration, target: targetOf('x64') };
+  return { folder, version, work, target: targetOf('x64') };
 }
 
 const writeStandIn = (path) => fs.writeFileSync(path, '');
@@ -30,6 +27,8 @@ const writeStandIn = (path) => fs.writeFileSync(path, '');
 async function assertInstalled(machine) {
   assert.deepEqual(machine.takeCalls(), ['daemon-reload']);
   assert.equal(await machine.type('stat -c "%U:%G %a" /etc/konsul.d'), 'root:konsul 750\n');
+  assert.equal(await machine.type('readlink /usr/bin/konsulctl'), 'konsul\n');
+  await machine.type('cd /usr/share/konsul/monitoring; ls alerts.yml dashboards/federation.json');
   assert.equal(await machine.type('find /etc/systemd -name "konsul*"'), '');
 }
 
@@ -65,8 +64,8 @@ export async function checkDeb(work) {
   const next = NUMBERS.replace(/\d+$/, (patch) => Number(patch) + 1);
   for (const version of [`${next}-rc.9`, `${next}-rc.10`, next]) {
     writeDeb(contentsOf(version, work, writeStandIn), `${machine.root}/next.deb`);
-    // With -y, apt refuses a downgrade. dpkg's question about the configuration gets its default.
-    await machine.type('apt-get -y -o Dpkg::Options::=--force-confdef install /next.deb');
+    // With -y, apt refuses a downgrade.
+    await machine.type('apt-get -y install /next.deb');
     assert.equal(machine.read('/usr/bin/konsul'), '');
     assert.deepEqual(machine.takeCalls(), ['daemon-reload']);
     assert.equal(machine.read(CONFIGURATION), changed);
@@ -79,6 +78,7 @@ export async function checkDeb(work) {
   assertRemoved(machine);
   assert.equal(machine.read(CONFIGURATION), changed);
   await machine.type('apt-get -y purge konsul');
+  assert(!fs.existsSync(machine.root + CONFIGURATION));
   await install();
   await assertInstalled(machine);
   fs.appendFileSync(machine.root + CONFIGURATION, ROLE);
@@ -115,10 +115,10 @@ export async function checkRpm(work) {
 
   await rpm('--erase', 'konsul');
   assertRemoved(machine);
-  assert.equal(machine.read(`${CONFIGURATION}.rpmsave`), changed);
+  assert.equal(machine.read(CONFIGURATION), changed);
   await rpm('--install', file);
   assert.equal(await rpm('--verify', 'konsul'), '');
-  await machine.type(`mv ${CONFIGURATION}.rpmsave ${CONFIGURATION}`);
+  assert.equal(machine.read(CONFIGURATION), changed);
   await assertKeyIsKept(machine);
 }
 

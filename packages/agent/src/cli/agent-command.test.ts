@@ -77,8 +77,8 @@ test('a wrong configuration starts no agent', async () => {
 });
 
 test.each<[string[], 'SIGINT' | 'SIGTERM', string[], number]>([
-  [['-dev'], 'SIGINT', ['stop'], 1],
-  [['-dev'], 'SIGTERM', ['stop'], 1],
+  [['-dev'], 'SIGINT', ['stop'], 130],
+  [['-dev'], 'SIGTERM', ['stop'], 143],
   [['-dev', '-hcl', 'leave_on_terminate = true'], 'SIGTERM', ['leave'], 0],
   [['-data-dir=/d'], 'SIGINT', ['leave'], 0],
   [['-data-dir=/d'], 'SIGTERM', ['leave'], 0],
@@ -98,7 +98,7 @@ test('a second signal ends the agent without waiting for its leave', async () =>
   await started(host);
   host.signal('SIGINT');
   host.signal('SIGINT');
-  expect((await result).code).toBe(1);
+  expect((await result).code).toBe(130);
   expect(calls).toEqual(['stop']);
 });
 

@@ -108,7 +108,9 @@ async function untilStopped(context: CommandContext, running: Running): Promise<
       ending.abort();
       context.say(`Caught signal: ${signal}`);
       if (isLeaving || !leavesOn(signal, config)) {
-        end(agent.stop(), 1);
+        // These are the shell's codes for the two signals. A service manager can tell them from the
+        // 1 of a failure.
+        end(agent.stop(), signal === 'SIGINT' ? 130 : 143);
         return;
       }
       isLeaving = true;
