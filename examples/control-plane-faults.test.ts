@@ -11,6 +11,8 @@ const SERVERS = REGIONS.flatMap((region, at) =>
   [1, 2, 3].map((number) => ({ region, name: region + number, address: `10.0.${at}.${number}` })),
 );
 const NAMES = SERVERS.map(({ name }) => name);
+/** The distance between the two regions other than the one at the same place in `REGIONS`. */
+const ONE_WAY_MS = [70, 85, 40];
 const FAULTS_MS = 20_000;
 
 /** Repeats a request at the given servers, in turn, until one of them does not fail. */
@@ -96,6 +98,14 @@ async function keepsPromises(seed: number, plan: AnyFaultPlan): Promise<void> {
         cwd: '/srv',
         files: { 'config.json': JSON.stringify({ regions, tls: false }) },
       });
+    }
+    const namesOf = (region: string) => NAMES.filter((name) => name.startsWith(region));
+    for (const [at, from] of REGIONS.entries()) {
+      for (const to of REGIONS.filter((region) => region !== from)) {
+        const minMs = ONE_WAY_MS[3 - at - REGIONS.indexOf(to)] ?? 0;
+        const latency = { type: 'uniform', minMs, maxMs: minMs + 5 } as const;
+        world.degrade({ latency }, { from: namesOf(from), to: namesOf(to) });
+      }
     }
     world.addNode('client', () => {});
     const run = (work: () => Promise<unknown>) =>

@@ -125,7 +125,7 @@ test('the flags outlast a lost leader, a cut, a restored hub and an emptied one'
   await copied('large');
   await set(WEST, 'large', undefined);
   await until(() => at(EAST).get('large') === undefined);
-  await expect(set(WEST, 'reserved', 1)).rejects.toThrow('west may not write reserved');
+  await expect(set(WEST, 'reserved', 1)).rejects.toThrow('west may not write "reserved"');
   const origin = await world.complete(at(EAST).server.call('west', 'origin', ''), 5_000);
   expect(Buffer.from(origin).toString()).toBe('east');
   const { id } = at(EAST).store.state.record ?? expect.unreachable();

@@ -57,7 +57,7 @@ const west = await start('west', { hub: hubAddresses() });
 
 await Promise.all([east.whenReady(), west.whenReady()]);
 await east.set('checkout', 'on');
-await until(() => east.get('checkout') && west.get('checkout'));
+await until(() => west.get('checkout'));
 console.log(`east has set the flag, and west reads: ${west.get('checkout')}`);
 await west.set('checkout', 'off').catch(() => console.log('west may not change the flag'));
 

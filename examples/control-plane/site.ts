@@ -1,5 +1,4 @@
 // One server of a site. It knows nothing of flags or deployments: copy it for your own control plane.
-import { randomUUID } from 'node:crypto';
 import type { Cluster, MemoryMachine } from '@konsul/cluster';
 import { type FederatedServerOptions, startFederatedServer } from '@konsul/federation-router';
 import {
@@ -8,9 +7,8 @@ import {
   type StoreEntry,
   type StoreMachine,
 } from '@konsul/replicator';
-import { defineMethod, type MethodHandler, methodError } from '@konsul/rpc';
+import type { MethodHandler } from '@konsul/rpc';
 import { createSystemRng, silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
-import { z } from 'zod';
 
 export interface SiteOptions<Command, Answer>
   extends Omit<FederatedServerOptions, 'methods' | 'serving'> {
@@ -32,12 +30,7 @@ export interface SiteOptions<Command, Answer>
   readonly methods?: readonly (readonly [string, MethodHandler])[];
 }
 
-const WRITE = defineMethod({
-  name: 'write',
-  request: z.object({ id: z.string(), key: z.string(), json: z.string().optional() }),
-  // The id makes the write happen once.
-  isRepeatable: true,
-});
+const parse = (json?: string): unknown => (json === undefined ? undefined : JSON.parse(json));
 
 /**
  * One Raft log holds the commands of both machines. Servers compare their snapshots, so these leave
@@ -86,25 +79,17 @@ export async function startSite<Command, Answer>(options: SiteOptions<Command, A
     group,
     initialPrimary: hub,
     mayJoin,
+    mayWrite,
     clock,
     rng,
     logger,
     metrics,
   });
-  const write = WRITE.handle(async ({ id, key, json }, { origin = '' }) => {
-    const primary = replicator.onLeader();
-    const members = store.state.record?.members;
-    if (!members) throw methodError('NOT_READY', primary.status().lastError ?? 'no federation yet');
-    if (!members.includes(origin)) throw methodError('DENIED', `${origin} is not a member`);
-    if (!mayWrite(origin, key)) throw methodError('DENIED', `${origin} may not write ${key}`);
-    if (json === undefined) await primary.write([{ type: 'delete', key }], { id });
-    else await primary.set(key, json, { id });
-  });
   const server = await startFederatedServer({
     ...(datacenter === hub ? { mayRelay: () => true } : { hubs: [hub] }),
     ...rest,
     serving: replicator.serving,
-    methods: [...(options.methods ?? []), ...replicator.methods, write],
+    methods: [...(options.methods ?? []), ...replicator.methods],
   });
   replicator.start(server);
 
@@ -124,13 +109,17 @@ export async function startSite<Command, Answer>(options: SiteOptions<Command, A
     /** Reads this server's copy, also while the site is cut off. Throws until the server is ready. */
     get(key: string): unknown {
       const value = store.view.get(key);
-      return value && JSON.parse(Buffer.from(value).toString());
+      return value && parse(Buffer.from(value).toString());
     },
-    /** Resolves once the value is on the primary's disks. Undefined deletes the key. */
+    /** Resolves once the value is on the primary's disks, and `get` shows it. Undefined deletes the key. */
     async set(key: string, value: unknown): Promise<void> {
-      const request = { id: randomUUID(), key, json: JSON.stringify(value) };
-      await server.call(store.state.record?.primary ?? hub, WRITE, request, { timeoutMs: 10_000 });
+      if (value === undefined) return void (await replicator.write([{ type: 'delete', key }]));
+      const json = Buffer.from(JSON.stringify(value));
+      await replicator.write([{ type: 'set', key, kind: 0, value: json }]);
     },
+    /** Sets the result of `change`, which is called again if another write comes first. */
+    update: (key: string, change: (present: unknown) => unknown): Promise<unknown> =>
+      replicator.update(key, (json) => JSON.stringify(change(parse(json)))).then(parse),
     /** Runs a command of `machine`, also while the site is cut off. A repeated `id` gets the first answer. */
     async submit(command: Command, id?: string): Promise<Answer> {
       if (machine === undefined) throw new Error('submit needs the option machine');

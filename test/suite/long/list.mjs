@@ -46,6 +46,7 @@ const VIRTUAL_TIME = [
   'SIM_SEEDS=20 npx vitest run examples/raft-group examples/simulation-libraries',
   'SIM_SEEDS=50 npx vitest run examples/simulated-counter',
   'SIM_SEEDS=30 npx vitest run examples/control-plane-faults',
+  'SIM_SEEDS=30 npx vitest run examples/control-plane-counter',
   'SIM_SEEDS=30 npx vitest run --project simulation applications.test',
   'PROPERTY_SEED=random FILE_RUNS=3000 npx vitest run --project simulation file-calls.property',
   'SEEDS=2,3,4,5 npx vitest run examples/control-plane-restarts',
