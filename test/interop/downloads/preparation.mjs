@@ -34,36 +34,63 @@ export const installValidator = () =>
     'ajv-formats-draft2019@1.6.1',
   ]);
 
-/** @returns false after a line that begins with SKIPPED. */
-export async function installPrograms(isFull) {
-  const missing = Object.entries(isFull ? { ...QUICK, ...FULL } : QUICK)
+const aptGet = (words, cwd) =>
+  run(['apt-get', '-qq', '-y', ...words], cwd, { DEBIAN_FRONTEND: 'noninteractive' });
+
+/**
+ * Installs the programs that make the packages and a Debian root.
+ *
+ * @param others - further packages of Debian, by a program or a file of each.
+ * @returns false after a line that begins with SKIPPED.
+ */
+export function installFromDebian(others) {
+  const missing = Object.entries({ ...QUICK, ...others })
     .filter(([name]) => !(name.startsWith('/') ? existsSync(name) : isInstalled(name)))
     .map(([, from]) => from);
-  const lacksRegistry = isFull && !existsSync(REGISTRY_PROGRAM);
-  const aptGet = (words, cwd) =>
-    run(['apt-get', '-qq', '-y', ...words], cwd, { DEBIAN_FRONTEND: 'noninteractive' });
-  try {
-    if (missing.length > 0 || lacksRegistry) await aptGet(['update']);
-    if (missing.length > 0) await aptGet(['install', '--no-install-recommends', ...missing]);
-    if (lacksRegistry) {
-      // Unpack the registry instead of installing it, because its package would start a service.
-      mkdirSync(UNPACKED, { recursive: true });
-      await aptGet(['download', 'docker-registry'], UNPACKED);
-      await run(['sh', '-c', 'dpkg -x docker-registry_*.deb .'], UNPACKED);
-    }
-  } catch (error) {
-    console.log(`SKIPPED: Debian's packages could not be installed: ${error.message}`);
-    return false;
-  }
+  return succeedsOrSkips(async () => {
+    if (missing.length === 0) return;
+    await aptGet(['update']);
+    await aptGet(['install', '--no-install-recommends', ...missing]);
+  });
+}
+
+/** @returns false after a line that begins with SKIPPED. */
+export async function installPrograms(isFull) {
+  if (!(await installFromDebian(isFull ? FULL : {}))) return false;
+  if (isFull && !(await succeedsOrSkips(unpackRegistry))) return false;
   installValidator();
   return true;
 }
 
-/** The root has apt and the declared needs of Konsul's package, so an undeclared need is missing. */
-export async function writeDebianRoot(folder) {
+/** The registry is not installed, because its package would start a service. */
+async function unpackRegistry() {
+  if (existsSync(REGISTRY_PROGRAM)) return;
+  await aptGet(['update']);
+  mkdirSync(UNPACKED, { recursive: true });
+  await aptGet(['download', 'docker-registry'], UNPACKED);
+  await run(['sh', '-c', 'dpkg -x docker-registry_*.deb .'], UNPACKED);
+}
+
+async function succeedsOrSkips(install) {
+  try {
+    await install();
+    return true;
+  } catch (error) {
+    console.log(`SKIPPED: Debian's packages could not be installed: ${error.message}`);
+    return false;
+  }
+}
+
+/** The packages on which Konsul's package depends. */
+export function declaredNeeds() {
   const control = readFileSync(`${ROOT}deploy/packages/debian/control`, 'utf8');
-  const needs = /^Depends: (.+)/m.exec(control)[1].replace(/ [(|][^,]+/g, '');
-  const words = ['--quiet', '--variant=apt', `--include=${needs}`, 'bookworm', folder];
+  const needs = /^Depends: (.+)/m.exec(control)[1];
+  return needs.replace(/ [(|][^,]+/g, '').split(', ');
+}
+
+/** The root has apt and the declared needs of Konsul's package, so an undeclared need is missing. */
+export async function writeDebianRoot(folder, packages = declaredNeeds()) {
+  const words = ['--quiet', '--variant=apt', `--include=${packages}`, 'bookworm', folder];
   await run(['unshare', '--mount', 'mmdebstrap', ...words, 'http://deb.debian.org/debian']);
 }
 
