@@ -1,7 +1,12 @@
 import { type SimulatedHost, World } from '@konsul/simulation';
 import { AgentError } from '../errors.js';
 import { federate } from './federate.js';
-import { type FederationOptions, MANAGEMENT_TOKEN, planFederation } from './federation-options.js';
+import {
+  type FederationOptions,
+  type FederationPlan,
+  MANAGEMENT_TOKEN,
+  planFederation,
+} from './federation-options.js';
 import { addAgent, type SimulatedAgent } from './simulated-agent.js';
 import { loadSimulatedConfig } from './simulated-config.js';
 import { VirtualTime } from './virtual-time.js';
@@ -59,6 +64,18 @@ export async function startFederation(
   configOf: typeof loadSimulatedConfig = loadSimulatedConfig,
 ): Promise<SimulatedFederation> {
   const plan = planFederation(options);
+  const federation = await startAgents(plan, onWorld, configOf);
+  const { agents, sleep } = federation;
+  await federation.run(() => federate({ plan, agents, sleep }));
+  return federation;
+}
+
+/** Like {@link startFederation}, but no operator links the datacenters, and no time has passed. */
+export async function startAgents(
+  plan: FederationPlan,
+  onWorld: (world: World) => void,
+  configOf: typeof loadSimulatedConfig,
+): Promise<SimulatedFederation> {
   const configured = await Promise.all(
     plan.places.map(async (place) => ({ place, config: await configOf(plan, place) })),
   );
@@ -104,6 +121,5 @@ export async function startFederation(
     if (to.length > 0)
       world.degrade({ latency: plan.latency }, { from: federation.namesIn(datacenter), to });
   }
-  await federation.run(() => federate({ plan, agents, sleep: federation.sleep }));
   return federation;
 }

@@ -97,6 +97,10 @@ export async function startScenario(options: Partial<PathOptions> = {}): Promise
     datacenters: ['dc1', 'dc2'],
     ...options,
   });
+  return scenarioOf(federation);
+}
+
+export function scenarioOf(federation: SimulatedFederation): Scenario {
   const calls = (name: string): DatacenterCalls => new DatacenterCalls(federation, name);
   return {
     federation,
