@@ -163,9 +163,7 @@ describe.each(SEEDS)('with seed %i', (seed) => {
           const movesOf = Map.groupBy(scene.moves, ({ client }) => client);
           expect([...movesOf.keys()].sort()).toEqual(affected.sort());
           expect(scene.moves.filter(({ to }) => to === scene.far)).toEqual([]);
-          // At 1.5 s the follower refuses calls. A second search can then find another good server.
-          const countMax = ms === 1500 ? 2 : 1;
-          for (const { length } of movesOf.values()) expect(length).toBeLessThanOrEqual(countMax);
+          for (const moves of movesOf.values()) expect(moves).toHaveLength(1);
         },
         10_000,
       );

@@ -127,12 +127,16 @@ export class ServerList {
     for (const other of this.#listed) if (other !== listed) other.breaker.onDoubt(nowMs);
   }
 
-  /** Ends a search that has found a server, and gives that server the first place. */
+  /** Ends a search that has found a server, and gives it the first place, unless the first server serves. */
   #preferFound(): void {
-    const found = this.#search?.found;
+    const { failing, found } = this.#search ?? {};
     if (found === undefined) return;
     this.#search = undefined;
-    if (!this.#listed.includes(found)) return;
+    // Calls that were under way at a failing server can begin a second search after the first has ended.
+    const [first] = this.#listed;
+    const isFirstServing =
+      first !== failing && first?.notServingAtMs === undefined && !first?.breaker.isOpen;
+    if (isFirstServing || !this.#listed.includes(found)) return;
     this.#reorder([found, ...this.#listed.filter((one) => one !== found)]);
   }
 
