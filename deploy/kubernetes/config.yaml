@@ -49,6 +49,8 @@ data:
         "*.konsul-system.svc.cluster.local",
       ]
     }
+  areas.hcl: |
+    # The network areas with other datacenters.
   client.hcl: |
     data_dir           = "/consul/data"
     security_file      = "/consul/security/konsul-client-security.json"

@@ -145,6 +145,7 @@ spec:
             name: konsul
             items:
               - { key: server.hcl, path: server.hcl }
+              - { key: areas.hcl, path: areas.hcl }
         - name: security
           # The mode is 0440.
           secret: { secretName: konsul-server-security, defaultMode: 288 }

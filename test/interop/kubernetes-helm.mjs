@@ -35,6 +35,9 @@ const WRONG_VALUES = {
   'agentless.callers={10.0.0.1}': /agentless\/callers/,
   'agentless.callers={10.0.0.0/8},externalServers.enabled=true,externalServers.join={a},externalServers.httpsAddress=a:1':
     /no effect on external servers/,
+  'areas[0].relayTo={*}': /peerDatacenter/,
+  'areas[0].peerDatacenter=hub,externalServers.enabled=true,externalServers.join={a},externalServers.httpsAddress=a:1':
+    /areas has no effect on external servers/,
   'gateways.enabled=true': /gateways\/wanAddress/,
   'sync.enabled=true,sync.namespaces={kube-system}': /and in sync.excludedNamespaces/,
 };
@@ -67,6 +70,26 @@ function checkOwnCertificate({ stdout }) {
   assert.ok(settings.includes(`key_file  = "${mountPath}/tls.key"`));
 }
 
+/** The blocks reach the servers by a file, and leave their pods as they are. */
+function checkAreas(run) {
+  const areas = [
+    { peerDatacenter: ['east', 'west'], relayTo: ['*'], tokenInOverviews: false },
+    { peerDatacenter: 'shop', retryJoin: ['10.0.0.1'], tenant: true },
+  ];
+  const [without, given] = [[], areas].map((list) => {
+    const { stdout } = run('template', `--set-json=areas=${JSON.stringify(list)}`);
+    return parseAllDocuments(stdout).map((document) => document.toJS());
+  });
+  const serversOf = (objects) => objects.find(({ kind }) => kind === 'StatefulSet');
+  assert.deepEqual(serversOf(given), serversOf(without));
+  assert.match(JSON.stringify(serversOf(given)), /"path":"areas.hcl"/);
+  const [, ...lines] = given.find(({ data }) => data?.['areas.hcl']).data['areas.hcl'].split('\n');
+  assert.equal(
+    lines.map((line) => line.trim()).join(' '),
+    'area { peer_datacenter = ["east","west"] relay_to = ["*"] token_in_overviews = false } area { peer_datacenter = "shop" retry_join = ["10.0.0.1"] tenant = true } ',
+  );
+}
+
 function checkChart(helm) {
   const run = (...words) => spawnSync(helm, [...words, CHART], { encoding: 'utf8' });
   assert.equal(run('lint', '--strict').status, 0);
@@ -79,6 +102,7 @@ function checkChart(helm) {
   assert.doesNotMatch(odd.stdout, /namespace: (2024|no)\b/, 'YAML reads these as no text');
   const agentless = 'agentless.callers={fd00::/8},agentless.trustedProxies={10.1.0.0/16}';
   checkWithoutClients(run('template', `--set=clients.enabled=false,${agentless}`));
+  checkAreas(run);
   checkOwnCertificate(run('template', '--set=servers.tlsSecret=api-tls'));
   const directory = mkdtempSync(join(tmpdir(), 'konsul-parent-'));
   try {

@@ -103,6 +103,12 @@ clients:
   extraVolumes: []
   extraVolumeMounts: []
 
+# The network areas with other datacenters, each with the keys of an `area` block. A change restarts no pod.
+#   At a hub:   [{ peerDatacenter: [east, west], relayTo: ["*"] }]
+#   At a spoke: [{ peerDatacenter: hub, retryJoin: ["hub.example.com:8443"] }]
+# The other keys are `tenant` and `tokenInOverviews`. Removing an entry deletes no area.
+areas: []
+
 # The single port by which other datacenters enter this one.
 gateways:
   enabled: false

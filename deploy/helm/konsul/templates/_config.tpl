@@ -70,6 +70,18 @@ agentless {
 {{ include "konsul.agentConfig" (list . "server") }}
 {{- end }}
 
+{{/* A file of its own, outside the pods' checksum: the servers reload it, so a new spoke restarts nobody. */}}
+{{- define "konsul.areaConfig" -}}
+# The network areas with other datacenters.
+{{- range .Values.areas }}
+area {
+  {{- range $key, $value := . }}
+  {{ snakecase $key }} = {{ toRawJson $value }}
+  {{- end }}
+}
+{{- end }}
+{{- end }}
+
 {{- define "konsul.clientConfig" -}}
 {{ include "konsul.agentConfig" (list . "client") }}
 {{- end }}

@@ -117,6 +117,9 @@ securityContext:
 name: {{ include "konsul.name" (first .) }}
 items:
   - { key: {{ $role }}.hcl, path: {{ $role }}.hcl }
+  {{- if eq $role "server" }}
+  - { key: areas.hcl, path: areas.hcl }
+  {{- end }}
   {{- if (last .).extraConfig }}
   - { key: {{ $role }}_extra.hcl, path: {{ $role }}_extra.hcl }
   {{- end }}

@@ -11,6 +11,9 @@
 {{- if or (.Values.agentless).callers (.Values.agentless).checkTargets }}
 {{- fail "agentless has no effect on external servers; set the block agentless in their own configuration" }}
 {{- end }}
+{{- if .Values.areas }}
+{{- fail "areas has no effect on external servers; put area blocks into their own configuration" }}
+{{- end }}
 {{- if and .Values.logins.enabled (not (.Values.externalServers).kubernetesAddress) }}
 {{- fail "logins need externalServers.kubernetesAddress, at which the servers reach Kubernetes" }}
 {{- end }}
@@ -43,6 +46,8 @@ data:
   {{- if not (.Values.externalServers).enabled }}
   server.hcl: |
     {{- include "konsul.serverConfig" . | nindent 4 }}
+  areas.hcl: |
+    {{- include "konsul.areaConfig" . | nindent 4 }}
   {{- end }}
   client.hcl: |
     {{- include "konsul.clientConfig" . | nindent 4 }}

@@ -36,7 +36,7 @@ export function leftOutWarnings({ headers }: Pick<HttpResponse, 'headers'>): rea
     tenants && `Left out as tenants, which get no token and no key from here: ${tenants}.`,
     hubs && `Left out, since this datacenter is a tenant there: ${hubs}.`,
     others &&
-      `Left out, since the token would leave the federation: ${others}. To include them, give the area that leads there -token-in-overviews (konsul operator area update); give it -tenant instead if you do not trust the other side.`,
+      `Left out, since the token would leave the federation: ${others}. To include them, give the area that leads there -token-in-overviews (konsul operator area update, or token_in_overviews in its area block); give it -tenant instead if you do not trust the other side.`,
     down && `Left out, and unreachable: ${down}.`,
   ].flatMap((line) => line || []);
 }

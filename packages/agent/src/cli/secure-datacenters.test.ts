@@ -127,6 +127,25 @@ describe('secure init', () => {
     expect(fileOf(host, OTHER).services).toEqual(services);
   });
 
+  it('prints area blocks that the servers of a hub and its spokes accept', async () => {
+    const host = new FakeHost();
+    const blocksOf = async (datacenters: string): Promise<string[]> => {
+      const before = host.out.length;
+      await host.run('secure', 'init', `-datacenter=${datacenters}`, '-primary=dc1');
+      return host.out.slice(before).match(/area \{.*\}/g) ?? [];
+    };
+    expect(await blocksOf('dc1')).toEqual([]);
+    const [hub, spoke] = await blocksOf('dc2,dc3');
+    const [further] = await blocksOf('dc4');
+    expect((await load(host, SERVER, `server = true\n${hub}\n${further}`)).areas).toMatchObject([
+      { peerDatacenters: ['dc2', 'dc3'], relayTo: ['*'], retryJoin: [] },
+      { peerDatacenters: ['dc4'], relayTo: ['*'], retryJoin: [] },
+    ]);
+    expect((await load(host, OTHER, `server = true\n${spoke}`)).areas).toMatchObject([
+      { peerDatacenters: ['dc1'], relayTo: [], retryJoin: ['dc1.example.com'] },
+    ]);
+  });
+
   it('-no-dns makes no token for DNS', async () => {
     const host = await secured('-datacenter=dc1', '-no-dns');
     expect((await load(host, SERVER)).acl.tokens.dns).toBeUndefined();

@@ -42,6 +42,11 @@ export interface GlobalKind<Value = unknown> {
    */
   readonly commonKeys?: readonly ByteString[];
   /**
+   * Whether servers on empty disks can come to hold this item although they accept no global write.
+   * Default: they cannot.
+   */
+  isSelfMade?(value: Value): boolean;
+  /**
    * Whether the items are only metadata about other items. They do not count as user data, and
    * replication discards them instead of setting them aside for operators to review.
    */

@@ -227,7 +227,12 @@ describe('on the leader', () => {
         writeLocked: vi.fn(),
         write: async () => ({ answer: true as never, isHeld }),
       };
-      const dataLossGuard = { requireOwnData() {}, requireTokens() {}, regionsBlocker: vi.fn() };
+      const dataLossGuard = {
+        requireOwnData() {},
+        requireTokens() {},
+        regionsBlocker: vi.fn(),
+        peersBlocker: vi.fn(),
+      };
       role.callRules = [globalDataRule({ holder: role, requests, dataLossGuard })];
       const path = createPath({ isServer: true });
       const onPending = vi.fn();

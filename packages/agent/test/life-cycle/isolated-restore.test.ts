@@ -170,7 +170,7 @@ test('a link to Consul refuses the isolation', async () => {
   await federation.run(async () => {
     const server = {
       holder: { state: await dc1.state() },
-      context: { config: { datacenter: 'dc1', consulLinks: [{ datacenter: 'old' }] } },
+      context: { config: { datacenter: 'dc1', areas: [], consulLinks: [{ datacenter: 'old' }] } },
     } as unknown as ServerParts;
     expect(() => requireIsolable(server)).toThrow('is in a consul_link with old');
   });

@@ -8,6 +8,7 @@ import { hostOutputs, seededRng, silentLogger } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import type { AgentContext } from '../../src/cluster/agent-context.js';
 import type { ServerModule } from '../../src/cluster/server-module.js';
+import type { AreaSettings } from '../../src/config/area-settings.js';
 import type { FederationResult } from '../../src/features/global/federation/reduce.js';
 import { federationRoleTable, roleOf } from '../../src/features/global/federation/table.js';
 import { stateSchema } from '../../src/features/state-machine.js';
@@ -16,6 +17,7 @@ import { Call } from '../../src/request/call.js';
 import type { Endpoint } from '../../src/request/endpoint.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import { StateTransaction } from '../../src/store/state-transaction.js';
+import { silentConditions } from '../../src/telemetry/conditions.js';
 import { type Command, encodeCommand } from '../support/commands.js';
 
 export const SECRET: string = '5'.repeat(32);
@@ -50,6 +52,8 @@ export class Datacenter extends StateHolder {
       performance: { rpcHoldTimeoutMs: 1_000 },
       limits: { rpcClientTimeoutMs: 10_000 },
       acl: { isEnabled: false, tokens: {} },
+      areas: [],
+      configEntries: { bootstrap: [] },
       retryJoinWan: [],
       startJoinWan: [],
       ports: { serfWan: 8302 },
@@ -58,6 +62,7 @@ export class Datacenter extends StateHolder {
     return {
       config,
       clock: this.clock,
+      conditions: silentConditions,
       rng: seededRng(1),
       ...hostOutputs({ logger: silentLogger }),
     } as never;
@@ -102,6 +107,12 @@ export class Datacenter extends StateHolder {
     const area = { id, peerDatacenter, datacenter: 'dc1', retryJoin: [], useTls: true };
     this.run({ type: 'area-create-with-trust', ...area, isTenant: true });
   }
+}
+
+/** An `area` block for one peer. */
+export function blockOf(peer: string, keys: Partial<AreaSettings> = {}): AreaSettings {
+  const defaults = { retryJoin: [], relayTo: [], isTenant: false, hasTokenInOverviews: undefined };
+  return { peerDatacenters: [peer], ...defaults, ...keys };
 }
 
 /** The rights of a token that is allowed the demands which `isAllowed` accepts. */

@@ -16,6 +16,7 @@ import { RequestError } from '../../src/request/request-error.js';
 import { encodeCommand } from '../support/commands.js';
 import { keyWrite } from '../support/primary-log.js';
 import {
+  blockOf,
   callOf,
   Datacenter,
   ELECTED,
@@ -119,6 +120,7 @@ describe('a datacenter that may have lost its data', () => {
     const parts = partsOf(holder, settings, {
       federation: { listings, requests },
       onCalled() {},
+      delayBootstrap() {},
       share() {},
     });
     const { dataLossGuard: guard, callRule: rule, stop } = dataLossServer(parts as never);
@@ -165,6 +167,20 @@ describe('a datacenter that may have lost its data', () => {
     expect(guard.regionsBlocker()).toBeDefined();
     serve.mockResolvedValue({ primary: '' });
     expect(await writeLater()).toMatchObject({ answer: 'local' });
+  });
+
+  test('serves no global data while it waits for the peers of its area blocks', async () => {
+    const settings = { settings: { primaryDatacenter: 'dc1' }, areas: [blockOf('dc2')] };
+    const { holder, serve, rule, write } = start(new Datacenter(), {}, settings);
+    const read = async () => await rule.beforeConsistentRead!(callOf(kvGet, { key: 'global/a' }));
+    await pass(holder.clock, 60_000);
+    await expect(write(kvSet('global/a'))).rejects.toThrow('datacenter federate -primary=dc1');
+    await expect(read()).rejects.toThrow('waits for "dc2"');
+    expect(await write(kvSet('a'))).toEqual({ answer: 'local' });
+    serve.mockResolvedValue({ primary: '' });
+    await pass(holder.clock, 2000);
+    expect(await write(kvSet('global/a'))).toEqual({ answer: 'local' });
+    await read();
   });
 
   test('does not know its regions before its first copy has ended', () => {

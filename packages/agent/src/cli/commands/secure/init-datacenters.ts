@@ -47,6 +47,7 @@ export async function initDatacenters(context: CommandContext): Promise<number> 
     const command = `konsul secure federate -primary=${primary} ${former.path}`;
     say(`${former.path} names no federation yet. To create one in ${primary}, run: ${command}`);
   }
+  if (primary !== undefined) sayAreas(say, primary, { datacenters, isLater });
   sayTokens(say, servers);
   return 0;
 }
@@ -55,6 +56,25 @@ function sayExpiry(say: CommandContext['say'], [first]: readonly SecurityFile[])
   if (first === undefined) return;
   const day = new Date(new X509Certificate(first.certificate).validTo).toISOString().slice(0, 10);
   say(`The CA in each server file expires on ${day}. Before then, run: konsul secure renew FILE`);
+}
+
+/** Only the spokes get addresses, so that a copy of the hub's files dials nobody. */
+function sayAreas(
+  say: CommandContext['say'],
+  hub: string,
+  { datacenters, isLater }: { readonly datacenters: readonly string[]; readonly isLater: boolean },
+): void {
+  const spokes = datacenters.filter((name) => name !== hub);
+  if (spokes.length === 0) return;
+  const names = spokes.map((name) => `"${name}"`).join(', ');
+  say(
+    `To link them with ${hub} as their hub, add ${isLater ? 'a further' : 'this'} block to the configuration of its servers:`,
+  );
+  say(`    area { peer_datacenter = [${names}], relay_to = ["*"] }`);
+  say(
+    `Give the servers of ${spokes.join(', ')} this block, with the addresses of the hub's servers:`,
+  );
+  say(`    area { peer_datacenter = "${hub}", retry_join = ["${hub}.example.com"] }`);
 }
 
 function sayTokens(say: CommandContext['say'], servers: readonly SecurityFile[]): void {

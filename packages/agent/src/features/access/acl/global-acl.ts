@@ -3,7 +3,7 @@ import type { AclPermissions } from '../../../request/access-rule.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { recordKind } from '../../global/federation/record-kind.js';
 import type { GlobalKind } from '../../global-kind.js';
-import { anonymousToken, builtInPolicies, HIDDEN } from './built-in.js';
+import { agentPolicy, anonymousToken, builtInPolicies, HIDDEN } from './built-in.js';
 import { noteManager } from './managers.js';
 import type { AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';
 import {
@@ -20,6 +20,7 @@ import {
   tokenTable,
 } from './table.js';
 import { checkDuplicates, duplicatesIn, withoutMergedDuplicates } from './unique-names.js';
+import { isMadeByServers } from './upkeep.js';
 
 /** Policies, which are the same in all datacenters. */
 export const globalPolicies: GlobalKind<AclPolicy> = {
@@ -33,6 +34,7 @@ export const globalPolicies: GlobalKind<AclPolicy> = {
     view: (policy) => policy,
   }),
   commonKeys: builtInPolicies.map(({ id }) => policyKey(id)),
+  isSelfMade: ({ id }) => id === agentPolicy.id,
   // These three cover roles and tokens, too.
   writeBlocker: checkDuplicates,
   duplicateKeys: (transaction, operations) => duplicatesIn(transaction, operations).keys(),
@@ -65,6 +67,7 @@ const tokens: GlobalKind<AclToken> = recordKind<TokenDefinition, 'secret' | 'exp
 export const globalTokens: GlobalKind<AclToken> = {
   ...tokens,
   commonKeys: [globalTokenKey(anonymousToken.accessorId)],
+  isSelfMade: isMadeByServers,
   operationDemands: (operation, { state, may }) =>
     operation.type === 'delete' && isOwnLogin(operation.key, state, may) ? [] : undefined,
   put(transaction, key, bytes) {

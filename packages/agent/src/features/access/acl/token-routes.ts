@@ -18,6 +18,7 @@ import { type AclToken, isExpired, type TokenDefinition } from './model.js';
 import { bodyOf, isLinked, readBack } from './named-routes.js';
 import { notFound, nothingDeleted } from './not-found.js';
 import { sendUpdate } from './send-update.js';
+import { BOOTSTRAP_DESCRIPTION } from './upkeep.js';
 import { tokenView } from './views.js';
 import { tokenCreate, tokenDelete, tokenUpdate } from './write-endpoints.js';
 
@@ -249,7 +250,7 @@ async function bootstrap(
     ...emptyToken,
     accessorId: randomUuid(context.rng),
     secretId: secret || randomUuid(context.rng),
-    description: 'Bootstrap Token (Global Management)',
+    description: BOOTSTRAP_DESCRIPTION,
     policies: [{ id: managementPolicy.id, name: '' }],
     createTimeMs: context.clock.wallMs(),
   };

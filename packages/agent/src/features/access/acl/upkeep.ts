@@ -13,6 +13,19 @@ import { tokenTable } from './table.js';
 
 /** The description with which a leader creates the configured bootstrap token. */
 export const INITIAL_DESCRIPTION = 'Initial Management Token';
+/** The description of a token that `acl bootstrap` has made. */
+export const BOOTSTRAP_DESCRIPTION = 'Bootstrap Token (Global Management)';
+const AGENT_DESCRIPTION = 'Initial Agent Token';
+const DNS_DESCRIPTION = 'Initial DNS Token';
+
+/**
+ * Whether the servers have made a token for their files, a bootstrap or a login. The description tells,
+ * and not the secret, since the files may have changed since, or differ between servers.
+ */
+export function isMadeByServers({ description, authMethod }: TokenDefinition): boolean {
+  const own = [INITIAL_DESCRIPTION, BOOTSTRAP_DESCRIPTION, AGENT_DESCRIPTION, DNS_DESCRIPTION];
+  return own.includes(description) || authMethod !== '';
+}
 
 /** The initial management token, whose secret the configuration names. */
 export function initialToken(
@@ -37,7 +50,7 @@ export function agentToken(
     ...emptyToken,
     ...ids,
     secretId,
-    description: 'Initial Agent Token',
+    description: AGENT_DESCRIPTION,
     policies: [{ id: agentPolicy.id, name: '' }],
   };
 }
@@ -51,7 +64,7 @@ export function dnsToken(
     ...emptyToken,
     ...ids,
     secretId,
-    description: 'Initial DNS Token',
+    description: DNS_DESCRIPTION,
     templatedPolicies: [{ templateName: 'builtin/dns', name: '', datacenters: [] }],
   };
 }

@@ -183,11 +183,11 @@ export const linkCauses = {
   },
   'area-missing': {
     text: 'has no network area with this datacenter',
-    cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER. Add -tenant if that side does not trust this one. If konsul operator area list shows the area there, compare its spelling of this datacenter.',
+    cure: 'Create the area there, too, by an area block or by konsul operator area create -peer-datacenter=DATACENTER. Add -tenant if that side does not trust this one. If konsul operator area list shows the area there, compare its spelling of this datacenter.',
   },
   'relay-denied': {
     text: 'is behind a datacenter that does not relay calls from here',
-    cure: 'Connect the two datacenters by a network area, or let the datacenter between them relay calls: run konsul operator area update -peer-datacenter=FROM -relay-to=LIST in that datacenter. The list replaces the old one, so keep the names that it has.',
+    cure: 'Connect the two datacenters by a network area, or let the datacenter between them relay calls: run konsul operator area update -peer-datacenter=FROM -relay-to=LIST in that datacenter. The list replaces the old one, so keep the names that it has. If an area block declares that area, change its relay_to instead, and reload the servers.',
   },
   unexplained: {
     text: 'fails for a reason that Konsul does not know',

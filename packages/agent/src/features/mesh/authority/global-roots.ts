@@ -11,21 +11,24 @@ import { ROOT_PREFIX, type Root, rootContentCodec, rootKey, rootTable } from './
  * Root certificates, which all datacenters trust. Their private keys stay in the datacenter that
  * made them.
  */
-export const globalRoots: GlobalKind<Root> = recordKind({
-  number: itemKinds.caCert,
-  place: 7,
-  format: 2,
-  prefix: ROOT_PREFIX,
-  table: rootTable,
-  content: rootContentCodec,
-  demands: () => [{ resource: 'operator', name: '', access: 'write' }],
-  view: ({ id, trustDomain, certificatePem, isActive }) => ({
-    ID: id,
-    TrustDomain: trustDomain,
-    RootCert: certificatePem,
-    Active: isActive,
+export const globalRoots: GlobalKind<Root> = {
+  ...recordKind({
+    number: itemKinds.caCert,
+    place: 7,
+    format: 2,
+    prefix: ROOT_PREFIX,
+    table: rootTable,
+    content: rootContentCodec,
+    demands: () => [{ resource: 'operator', name: '', access: 'write' }],
+    view: ({ id, trustDomain, certificatePem, isActive }) => ({
+      ID: id,
+      TrustDomain: trustDomain,
+      RootCert: certificatePem,
+      Active: isActive,
+    }),
   }),
-});
+  isSelfMade: () => true,
+};
 
 /** Replaces the active root. Its signer is no global data, and needs a command of its own. */
 export const rootWrite: OwnWrite<NewRoot, boolean> = ownWrite(activateRoot, outcomeCodec, {

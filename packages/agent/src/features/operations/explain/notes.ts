@@ -44,7 +44,7 @@ export const noteKinds = {
   },
   'areas-waiting': {
     text: 'has network areas whose peers have not joined',
-    cure: 'Unless they are prepared for future sites, check their names, and give one side of each area an address with -retry-join.',
+    cure: 'Unless they are prepared for future sites, check their names, and give one side of each area an address with -retry-join, or with retry_join in its area block.',
   },
   'dialled-without-area': {
     text: 'knows no other member of a federation, but other datacenters dial it for network areas that it lacks',

@@ -107,5 +107,5 @@ export function withheldText({ target, first, untrusted, hasArea }: UntrustedRou
 }
 
 function trustCommand(peer: string): string {
-  return `konsul operator area update -peer-datacenter=${peer} -token-in-overviews`;
+  return `konsul operator area update -peer-datacenter=${peer} -token-in-overviews, or token_in_overviews = true in its area block`;
 }

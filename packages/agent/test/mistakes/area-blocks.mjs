@@ -1,0 +1,111 @@
+const AREAS = 'features/links/areas';
+const FEDERATION = 'features/global/federation/server';
+const test = 'test/safety/area-blocks.test.ts';
+
+export const mistakes = [
+  {
+    name: "the leader's block alone changes an area",
+    file: `${AREAS}/server/block-agreement.ts`,
+    text: '2 * count > voters.length',
+    replacement: 'count > 0',
+    test,
+  },
+  {
+    name: 'a server without a vote confirms a block',
+    file: `${AREAS}/server/block-agreement.ts`,
+    text: 'voters.some((voter) => voter.id === id)',
+    replacement: 'true',
+    test,
+  },
+  {
+    name: 'a server of 0.10 confirms every block',
+    file: `${AREAS}/server/block-agreement.ts`,
+    text: '.catch(() => new Uint8Array(0))',
+    replacement: '.catch(() => body)',
+    test,
+  },
+  {
+    name: 'a block is applied after its removal',
+    file: `${AREAS}/server/declared-areas.ts`,
+    text: 'context.config.areas !== areas',
+    replacement: 'false',
+    test,
+  },
+  {
+    name: 'files alone trust a tenant',
+    file: `${AREAS}/server/declared-areas.ts`,
+    text: 'area?.isTenant === true && !declared.isTenant',
+    replacement: 'false',
+    test,
+  },
+  {
+    name: 'a command contradicts a block',
+    file: `${AREAS}/endpoints.ts`,
+    text: 'port?.declaredAreas?.() ?? []',
+    replacement: '[]',
+    test,
+  },
+  {
+    name: 'an isolated restore passes a declared area in production',
+    file: 'features/operations/snapshots/server/restore-links.ts',
+    text: 'server.use(areaServer).wasJoined(area)',
+    replacement: 'false',
+    test,
+  },
+  {
+    name: 'time alone ends the wait of an empty primary',
+    file: `${FEDERATION}/declared-peers.ts`,
+    text: 'silent.length < peers.length',
+    replacement: 'true',
+    test,
+  },
+  {
+    name: 'the first answer ends the wait of an empty primary',
+    file: `${FEDERATION}/declared-peers.ts`,
+    text: 'nowMs - (this.#firstAnswerAtMs ?? nowMs) >= ALL_DIALLED_MS',
+    replacement: 'this.#firstAnswerAtMs !== undefined',
+    test,
+  },
+  {
+    name: 'a tenant ends the wait of an empty primary',
+    file: `${FEDERATION}/declared-peers.ts`,
+    text: '({ isTenant }) => !isTenant',
+    replacement: '() => true',
+    test,
+  },
+  {
+    name: 'the tokens of its files end the wait of an empty primary',
+    file: `${FEDERATION}/declared-peers.ts`,
+    text: ' || kind.isSelfMade?.(value)',
+    replacement: '',
+    test,
+  },
+  {
+    name: 'a working datacenter stops when it becomes a hub',
+    file: `${FEDERATION}/declared-peers.ts`,
+    text: '!hasCallersItems(state, config)',
+    replacement: 'true',
+    test,
+  },
+  {
+    name: 'a waiting primary bootstraps a federation',
+    file: `${FEDERATION}/configured-primary.ts`,
+    text: 'this.#options.mustWait?.() === true',
+    replacement: 'false',
+    test,
+  },
+  {
+    name: 'a waiting primary accepts global writes',
+    file: `${FEDERATION}/data-loss-rule.ts`,
+    text: 'facts.peersBlocker !== undefined',
+    replacement: 'false',
+    test: 'test/safety/federation-server.test.ts',
+  },
+  {
+    name: 'a waiting primary answers consistent reads',
+    file: `${FEDERATION}/data-loss-guard.ts`,
+    text: ' ?? dataLossGuard.peersBlocker()',
+    replacement: '',
+    test: 'test/safety/federation-server.test.ts',
+  },
+];
