@@ -73,6 +73,7 @@ const TESTS = [
   ['large-values', 3, 'how soon a leader is replaced when values are large'],
   ['long-life', 2, 'a service outlives ten tokens, restarts of its agent and a hanging peer'],
   ['many-tokens', 2, '40,000 tokens with one large policy read from agents with small heaps'],
+  ['declared-upgrade', 2, 'a hub gets area blocks during its upgrade, and is rolled back'],
   ['mixed-hub', 3, 'a hub of the last release with new spokes, and the reverse'],
   ['mixed-federation', 2, 'global writes in a federation of this checkout and the last release'],
   ['mixed-calls', 1, 'client agents and servers of two releases, while a follower lags'],

@@ -10,7 +10,7 @@ const CONFIG = `${SOURCE}config/`;
 /** This file only displays settings, which does not count as an effect. */
 const REPORTS = new Set([`${SOURCE}control/debug-config.ts`]);
 
-/** These files lie in the configuration's folder, but read certificates and tokens for the agent. */
+/** These files lie in the configuration's folder, but read certificates, tokens and area blocks for the agent. */
 const READERS = new Set(
   [
     'tls-material.ts',
@@ -18,6 +18,7 @@ const READERS = new Set(
     'own-tokens.ts',
     'auto-encrypt.ts',
     'tls-algorithms.ts',
+    'area-settings.ts',
   ].map((name) => CONFIG + name),
 );
 

@@ -16,7 +16,8 @@ const PUBLIC: readonly RegExp[] = [
   /(^|\.)(tagged_addresses|tls_cipher_suites|tls_ecdh_curves)$/,
   /^telemetry\.(metrics_prefix|prefix_filter)$/,
   /^agentless\.(callers|check_targets|trusted_proxies)$/,
-  /^area\.(peer_datacenter|relay_to)$/,
+  // Operators can read an area, so a query with a secret is refused there.
+  /^area\.(peer_datacenter|relay_to|retry_join)$/,
   /^watches\.(key|prefix|service|state|filter)$/,
   /^checks\.(expected_text|tcp|udp|grpc|h2ping|shell|alias_node|alias_service)$/,
   // The catalogue publishes a service, and the checks inside it have the keys of `checks`.
