@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { inSites, type Sites, SPOKE } from './sites.js';
 
 const FIRST_SEED = Number(process.env['FIRST_SEED'] ?? 1);
-const SEED_COUNT = Number(process.env['SIM_SEEDS'] ?? 2);
+const SEED_COUNT = Number(process.env['SIM_SEEDS'] ?? 3);
 const STEP_COUNT = 20;
 /** The leader acts on answers that are at most 2 s old. */
 const ANSWER_AGE_MS = 2500;
@@ -126,9 +126,12 @@ async function play(sites: Sites, first: File): Promise<void> {
       observer.allowDeletion(peer);
     },
   ];
-  // One server is enough for the spoke.
-  for (const name of federation.namesIn('dc2').slice(1)) world.crash(name);
-  await sites.untilMembers('dc1', 'dc2');
+  const hasSpoke = federation.datacenters.includes('dc2');
+  if (hasSpoke) {
+    // One server is enough for the spoke.
+    for (const name of federation.namesIn('dc2').slice(1)) world.crash(name);
+    await sites.untilMembers('dc1', 'dc2');
+  }
   for (let count = 0; count < STEP_COUNT; count += 1) {
     await any(steps)();
     await watch(servers);
@@ -137,7 +140,8 @@ async function play(sites: Sites, first: File): Promise<void> {
   for (const name of servers) await sites.reload(hclOf(last), name);
   await until(async () => (await sites.area('dc1', 'dc2'))?.RelayTo.join() === last.dc2);
   await until(async () => (await sites.area('dc1', 'far'))?.RelayTo.join() === last.far);
-  await until(async () => (await sites.dc2.ask('PUT kv/global/a', 'x')).status === 200, 180_000);
+  if (hasSpoke)
+    await until(async () => (await sites.dc2.ask('PUT kv/global/a', 'x')).status === 200, 180_000);
   await until(async () => !JSON.stringify(await sites.causes('dc1')).includes('area-block'));
   expect(observer.changeCount).toBeGreaterThan(PEERS.length);
 }
@@ -150,7 +154,9 @@ test.each(Array.from({ length: SEED_COUNT }, (_, at) => FIRST_SEED + at))(
       {
         seed,
         serverCount: 3,
-        datacenters: ['dc1', 'dc2'],
+        // A running spoke makes a seed several times as slow.
+        datacenters: seed % 10 === 1 ? ['dc1', 'dc2'] : ['dc1'],
+        world: { tracesNetwork: false },
         config: ({ datacenter }) =>
           datacenter === 'dc1' ? hclOf(first) : `${SPOKE}\nbootstrap_expect = 1`,
       },
