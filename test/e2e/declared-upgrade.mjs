@@ -11,7 +11,7 @@ import {
   ownCheckout,
 } from '../support/processes/agent-process.mjs';
 import { builtRelease, LAST_RELEASE } from '../support/processes/build-release.mjs';
-import { isInOwnNetwork } from '../support/processes/separate-network.mjs';
+import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
 
 const HUB_HOSTS = ['127.0.71.1', '127.0.71.2', '127.0.71.3'];
 const SPOKE_HOST = '127.0.72.1';
@@ -90,6 +90,7 @@ async function play(hub, east, release) {
 // Build the release before entering the isolated network, since the build may need downloads.
 const release = await builtRelease(from, console.log);
 if (isInOwnNetwork()) {
+  ip('link set lo up');
   await withDirectory(async (directory) => {
     const serverOf = (name, host, config) =>
       new AgentProcess({ name, host, directory, config: { ...COMMON, ...config } });

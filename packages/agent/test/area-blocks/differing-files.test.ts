@@ -138,8 +138,8 @@ async function play(sites: Sites, first: File): Promise<void> {
   }
   const last = { dc2: 'far', far: 'dc2' };
   for (const name of servers) await sites.reload(hclOf(last), name);
-  await until(async () => (await sites.area('dc1', 'dc2'))?.RelayTo.join() === last.dc2);
-  await until(async () => (await sites.area('dc1', 'far'))?.RelayTo.join() === last.far);
+  await until(async () => (await sites.area('dc1', 'dc2'))?.RelayTo?.join() === last.dc2);
+  await until(async () => (await sites.area('dc1', 'far'))?.RelayTo?.join() === last.far);
   if (hasSpoke)
     await until(async () => (await sites.dc2.ask('PUT kv/global/a', 'x')).status === 200, 180_000);
   await until(async () => !JSON.stringify(await sites.causes('dc1')).includes('area-block'));

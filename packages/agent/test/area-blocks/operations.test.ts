@@ -54,7 +54,7 @@ test('a backup of another cluster needs -recover where blocks would link it', ()
 
 test('a restore brings back no relay that the blocks have ended', () =>
   inSites({ datacenters: ['dc1'] }, async ({ dc1, area, until, reload, federation }) => {
-    const relayTo = async () => (await area('dc1', 'dc2'))?.RelayTo.join();
+    const relayTo = async () => (await area('dc1', 'dc2'))?.RelayTo?.join();
     await until(async () => (await relayTo()) === '*');
     const { bytes } = await dc1.ask('GET snapshot');
     await reload('area { peer_datacenter = "dc2" }', 'dc1-server1');

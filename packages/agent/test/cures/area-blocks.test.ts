@@ -27,7 +27,7 @@ test.each(['leads', 'follows'])('a forgotten file is reported while its server %
     { datacenters: ['dc1'], serverCount: 3, config: () => fileOf('*') },
     async (sites) => {
       const { federation, reload, until } = sites;
-      const relayTo = async () => (await sites.area('dc1', 'dc2'))?.RelayTo.join();
+      const relayTo = async () => (await sites.area('dc1', 'dc2'))?.RelayTo?.join();
       await until(async () => (await relayTo()) === '*');
       const leader = await sites.leaderOf('dc1');
       const [forgotten = '', other = ''] = federation
