@@ -5,6 +5,8 @@
 export const SIMULATION_TESTS: readonly string[] = [
   'packages/agent/src/testing/simulated-federation.test.ts',
   'packages/agent/test/{follower-reads,promotion,regions,sim}/*.test.ts',
+  'packages/agent/test/area-blocks/*.test.ts',
+  'packages/agent/test/cures/area-blocks.test.ts',
   'packages/agent/test/cache/permissions/lost-permissions.test.ts',
   'packages/agent/test/campaign/agentless/agentless.test.ts',
   'packages/agent/test/campaign/safeguards/safeguards.test.ts',
