@@ -141,6 +141,14 @@ test('a lost primary is replaced', () =>
     await cure(scenario, { cause: 'primary-unreachable', at: 'dc2', name: 'dc2', steps });
   }));
 
+test('the last of three datacenters becomes the primary', () =>
+  inFederation({ datacenters: THREE }, async (scenario) => {
+    for (const name of scenario.federation.namesIn('dc1', 'dc3'))
+      scenario.federation.world.crash(name);
+    const steps = [{ command: 'konsul datacenter promote', at: 'dc2', more: ['-yes'] }];
+    await cure(scenario, { cause: 'federation-unreachable', at: 'dc2', name: 'dc2', steps });
+  }));
+
 test('an emptied primary without a backup returns as a secondary', () =>
   inFederation({}, async (scenario) => {
     await (await destroy(electedOf(scenario), 'dc1'))();

@@ -40,6 +40,7 @@ results can have, and the connections that were tried. Lines "Not checked" name 
 | the asked agent's DNS lacks a token, or the name is not a DNS label | \`web works by HTTP, …, but not by DNS.\` | true; false if you ask for the DNS name |
 | its instances fail, and its resolver finds others | \`web works by DNS, …, but not by HTTP.\` | true |
 | only other datacenters have healthy instances | \`web has no instance in this datacenter, …\` | true; false for a DNS name without an answer |
+| no route leads to a datacenter, and no hub answers | \`dc3 cannot be reached from here.\` | false |
 | there is only [a note](#notes) | \`web works, …, if it is registered as intended.\` | true |
 
 The web interface shows the same verdict. Its

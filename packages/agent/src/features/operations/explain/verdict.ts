@@ -73,6 +73,14 @@ export function plainVerdict(name: string, kind: string, outcome: Outcome): Verd
   return { kind, status: statusOf(outcome), title, detail: '', steps: [] };
 }
 
+/** The verdict on a datacenter that nobody could examine, such as one behind a dead hub. */
+export function unreachedVerdict(datacenter: string): Verdict {
+  const state = 'cannot be reached from here';
+  const title = `${datacenter} ${state}`;
+  const detail = 'It may still work: ask one of its own agents.';
+  return { kind: 'datacenter', status: 'critical', title, detail, steps: [], state };
+}
+
 /**
  * Completes a verdict with the outcome of a search for causes. Probes see faults that checks and
  * Raft do not, so they can make a verdict worse, but never better.
@@ -115,7 +123,7 @@ function isHiding({ cause }: Outcome['causes'][number]): boolean {
 }
 
 function stopsGlobalWrites({ cause }: Outcome['causes'][number]): boolean {
-  return cause === 'primary-unreachable' || cause === 'no-elected-primary';
+  return ['primary-unreachable', 'federation-unreachable', 'no-elected-primary'].includes(cause);
 }
 
 function isOutOfDate({ cause }: Outcome['causes'][number]): boolean {
