@@ -26,7 +26,7 @@ test.each(['promote', 'switch'])(
 );
 
 test('datacenter promote of a primary that waits for others names those without which it would continue', async () => {
-  const closed = { ...primary, State: 'closed' };
+  const closed = { ...primary, State: 'closed', Members: ['dc1', 'dc2', 'dc3'], Heard: ['dc1'] };
   const host = new FakeHost({
     [`GET ${PATH}`]: closed,
     [`GET ${PATH}/check?epoch=3&without=silent&action=promote`]: { Refusal: '' },
@@ -34,6 +34,7 @@ test('datacenter promote of a primary that waits for others names those without 
   const { code, stdout } = await host.run('datacenter', 'promote');
   expect(code).toBe(2);
   expect(stdout).toMatch(/^dc2 is the primary already, but blocks global writes/);
+  expect(stdout).toContain('There is no answer yet from dc3.');
   expect(stdout).not.toMatch(/in place of/);
 });
 

@@ -18,7 +18,7 @@ export class Terminal {
   }
 
   async run(
-    agent: SimulatedAgent,
+    agent: Pick<SimulatedAgent, 'name' | 'request'>,
     line: string,
   ): Promise<{ readonly code: number; readonly output: string }> {
     const { code, stdout, stderr } = await this.#execute(agent, line);
@@ -31,7 +31,7 @@ export class Terminal {
    * Before its first request, a command loads its code and unpacks its file. That takes real time,
    * so the world waits for it, or a seed would not repeat.
    */
-  #execute(agent: SimulatedAgent, line: string): Promise<CliResult> {
+  #execute(agent: Pick<SimulatedAgent, 'request'>, line: string): Promise<CliResult> {
     const { clock } = this.machine;
     return new Promise((resolve, reject) => {
       const start = (onLoaded: () => void): void => {

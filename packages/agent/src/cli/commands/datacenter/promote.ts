@@ -152,8 +152,11 @@ export async function planOfPromotion(
   const primary = status.Primary;
   if (status.Election !== undefined) return planWithElections(own, without);
   if (primary === own) {
+    const { Members: members, Heard: heard = members } = status;
+    const awaited = members.filter((name) => name !== own && !heard.includes(name));
     return [
       `${own} is the primary already, but blocks global writes while it waits for other datacenters. It continues without those that do not answer.`,
+      ...(awaited.length === 0 ? [] : [`There is no answer yet from ${awaited.join(', ')}.`]),
       'Writes that only they have are missing until they return, and are merged or set aside then.',
     ];
   }
