@@ -8,6 +8,7 @@ import type { Beat, GroupMessages, ResponseMessage } from '../messages.js';
 import {
   type FederationRecord,
   hasElections,
+  homeOf,
   isRemovalMissed,
   isUnelected,
   withMissedRemoval,
@@ -315,7 +316,7 @@ export class Election {
     return true;
   }
 
-  #keepVoters(member: GroupMember, { members }: FederationRecord, nowMs: number): void {
+  #keepVoters(member: GroupMember, record: FederationRecord, nowMs: number): void {
     const status = member.status();
     const { configuration, configurationIndex, commitIndex } = status;
     this.#nextStepAtMs = nowMs + RETRY_MS;
@@ -337,7 +338,8 @@ export class Election {
       ownId: member.id,
       isWanted: this.#parts.announced.offer !== undefined,
       configuration,
-      members,
+      members: record.members,
+      home: homeOf(record),
       candidates: this.#candidates.recent(nowMs),
       isLevel: (id) => this.#durability.holds({ datacenter: datacenterOf(id), id }, version),
     });

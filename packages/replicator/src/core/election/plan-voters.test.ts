@@ -21,6 +21,7 @@ function plan(
       learners: servers(learners),
     },
     members,
+    home: 'dc1',
     candidates: new Map(heard),
     isLevel: () => true,
     ...more,
@@ -66,4 +67,16 @@ test('elections end by removing the silent voters first', () => {
 test('at most seven datacenters vote', () => {
   const ids = members.slice(1).map((name) => `${name}/a`);
   expect(plan(ids.slice(0, 6), [], offers(...ids))).toBeUndefined();
+});
+
+test('the last seat is kept for a home that has no vote', () => {
+  const voters = ['dc2/a', 'dc3/a', 'dc4/a', 'dc5/a', 'dc6/a'];
+  const heard = offers(...voters, 'dc7/a');
+  const away = { home: 'dc8' };
+  expect(plan(voters, [], heard)).toMatchObject({ type: 'add-learner', id: 'dc7/a' });
+  expect(plan(voters.slice(0, 4), [], heard, away)).toMatchObject({ id: 'dc6/a' });
+  expect(plan(voters, [], heard, away)).toBeUndefined();
+  const withHome = [...heard, ...offers('dc8/b')];
+  expect(plan(voters, [], withHome, away)).toMatchObject({ type: 'add-learner', id: 'dc8/b' });
+  expect(plan([...voters, 'dc7/a'], [], withHome, away)).toBeUndefined();
 });

@@ -23,6 +23,8 @@ export interface VoterFacts {
   readonly configuration: Configuration;
   /** The members of the federation. */
   readonly members: readonly string[];
+  /** The home datacenter. */
+  readonly home: string;
   /** The other members that have sent a heartbeat recently, by name. */
   readonly candidates: ReadonlyMap<string, Candidate>;
   /** Whether a member of the group holds all writes up to the group's last change. */
@@ -34,7 +36,7 @@ export interface VoterFacts {
  * because only an operator knows whether it is gone for good.
  */
 export function planVoters(facts: VoterFacts): MembershipChange | 'stop' | undefined {
-  const { ownId, configuration, members, candidates, isLevel } = facts;
+  const { ownId, configuration, members, home, candidates, isLevel } = facts;
   const voters = configuration.voters.map(({ id }) => id).filter((id) => id !== ownId);
   const learners = configuration.learners.map(({ id }) => id);
   const isObsolete = (id: string): boolean => {
@@ -55,10 +57,13 @@ export function planVoters(facts: VoterFacts): MembershipChange | 'stop' | undef
   const obsolete = others.filter(isObsolete);
   const removed = obsolete.find((id) => !candidates.has(datacenterOf(id))) ?? obsolete[0];
   if (removed !== undefined) return { type: 'remove', id: removed };
-  const [id] = waiting.flatMap(([, candidate]) => candidate.id ?? []);
-  if (id !== undefined && 1 + others.length < VOTERS_MAX) {
-    return { type: 'add-learner', id, address: id };
-  }
+  // Only a voter can be the primary, so the last seat is kept for a home that has lost its vote with its data.
+  const freeCount = VOTERS_MAX - 1 - others.length;
+  const keptCount = [datacenterOf(ownId), ...staying].includes(home) ? 0 : 1;
+  const [id] = waiting
+    .filter(([name]) => freeCount > (name === home ? 0 : keptCount))
+    .flatMap(([, candidate]) => candidate.id ?? []);
+  if (id !== undefined) return { type: 'add-learner', id, address: id };
   const [promoted, ...next] = learners.filter(isLevel);
   const isEnough = voters.length > 0 || next.length > 0;
   return promoted !== undefined && isEnough ? { type: 'promote', id: promoted } : undefined;
