@@ -51,6 +51,7 @@ const VIRTUAL_TIME = [
   'SIM_SEEDS=30 npx vitest run --project simulation applications.test',
   'PROPERTY_SEED=random FILE_RUNS=3000 npx vitest run --project simulation file-calls.property',
   'SEEDS=2,3,4,5 npx vitest run examples/control-plane-restarts',
+  'SPOKES=15 npm run e2e -- simulations sim/lost-hub',
   'ALL_ZONES=1 npm run e2e -- slow cron/all-zones',
   'ALL_TRIES=1 npx vitest run test/rollouts/thirteen',
   'PROPERTY_SEED=random READY_RUNS=2000 npx vitest run .property.test',
