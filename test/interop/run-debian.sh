@@ -23,6 +23,8 @@ else
   command -v mmdebstrap >/dev/null || missing+=(mmdebstrap)
   command -v rpmbuild >/dev/null || missing+=(rpm)
   command -v systemd-analyze >/dev/null || missing+=(systemd)
+  command -v systemd-nspawn >/dev/null || missing+=(systemd-container)
+  command -v ssh >/dev/null || missing+=(openssh-client)
   command -v ip >/dev/null || missing+=(iproute2)
   /usr/bin/python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
 fi
@@ -74,5 +76,6 @@ run_script test/interop/simulation-page.mjs
 run_script test/interop/terminal.mjs
 step test/interop/deploy.mjs bash test/interop/deploy.sh
 run_script test/interop/downloads.mjs
+run_script test/interop/ansible.mjs
 run_script test/interop/monitoring.mjs
 step command-blocks npx --no-install vitest run --project project test/project/command-blocks

@@ -1,0 +1,71 @@
+# Stops the run before it changes an agent, if the inventory or a security file is wrong.
+- name: List the servers
+  ansible.builtin.set_fact:
+    konsul_servers: "{{ lines | from_yaml }}"
+  vars:
+    lines: |
+      {% for host in groups.konsul | map('extract', hostvars) if host.konsul_role == 'server' %}
+      - name: "{{ host.inventory_hostname }}"
+        datacenter: "{{ host.konsul_datacenter }}"
+        address: "{{ host.konsul_address | default(host.ansible_host) }}"
+      {% endfor %}
+  run_once: true
+
+- name: Check the inventory
+  ansible.builtin.assert:
+    quiet: true
+    that:
+      - konsul_role in ['server', 'client']
+      - konsul_package is search('[.](deb|rpm)$')
+      - own_servers | length > 0
+      - hub_servers | length > 0
+    fail_msg: >-
+      konsul_role must be server or client, konsul_package a .deb or an .rpm,
+      and {{ konsul_datacenter }} and {{ konsul_hub }} need a server.
+
+- name: Check that the security file is beside the inventory
+  ansible.builtin.assert:
+    quiet: true
+    that: security_source is file
+    fail_msg: >-
+      {{ security_source }} is missing. Fetch the federation's files from where you keep them. For a new
+      datacenter, run there: konsul secure init -datacenter={{ konsul_datacenter }} -primary={{ konsul_hub }}
+
+- name: Copy the package
+  ansible.builtin.copy:
+    src: "{{ [inventory_dir, konsul_package] | path_join }}"
+    dest: "{{ package_path }}"
+    mode: "0644"
+
+- name: Inspect the machine
+  ansible.builtin.shell: |
+    set -e
+    {% if is_deb %}
+    wanted=$(dpkg-deb --field {{ package_path }} Version)
+    installed=$(dpkg-query --show --showformat='${Status} ${Version}' konsul | sed -n 's/.* installed //p')
+    {% else %}
+    wanted=$(rpm --query --queryformat='%{VERSION}-%{RELEASE}' --package {{ package_path }})
+    installed=$(rpm --query --queryformat='%{VERSION}-%{RELEASE}' konsul || true)
+    {% endif %}
+    flag() { name=$1; shift; if "$@" >/dev/null; then echo "$name: true"; else echo "$name: false"; fi; }
+    echo "version: '$(echo "${wanted%-*}" | tr '~' -)'"
+    flag is_installed [ "$installed" = "$wanted" ]
+    flag is_running systemctl is-active konsul
+    flag runs_installed [ "/proc/$(systemctl show --value --property=MainPID konsul)/exe" -ef /usr/bin/konsul ]
+    flag has_libatomic sh -c 'ldconfig -p | grep libatomic.so.1'
+    echo "security_sum: '$(sha256sum {{ security_path }} /etc/konsul/konsul-*.json | head -c 64)'"
+  register: inspection
+  changed_when: false
+
+- name: Note the findings
+  ansible.builtin.set_fact:
+    found: "{{ inspection.stdout | from_yaml }}"
+
+- name: Check that the machine has no other security file
+  ansible.builtin.assert:
+    quiet: true
+    that: found.security_sum in ['', lookup('file', security_source, rstrip=false) | hash('sha256')]
+    fail_msg: >-
+      This machine has a security file in /etc/konsul that differs from {{ security_source }}.
+      If yours is the right one, run again with: -e konsul_replace_security_files=true
+  when: not konsul_replace_security_files | default(false) | bool
