@@ -94,8 +94,9 @@ async function upgrade(operator, version) {
 
   const [, lastStart] = await timesOf(operator.machines['west-1']);
   for (const machine of Object.values(operator.machines)) {
-    const { Tags } = (await call(operator, machine.name, 'GET', 'agent/self')).Member;
-    assert.equal(Tags.build, version, machine.name);
+    const members = await operator.typeAt(machine.name, 'konsul members');
+    const own = new RegExp(`^${machine.name} +\\S+ +alive +${machine.role} +${version} `, 'm');
+    assert.match(members, own);
     if (machine.role === 'server') assert((await timesOf(machine))[0] > lastStart, machine.name);
   }
   for (const name of ['hub-2', 'east-1', 'west-1']) {
