@@ -19,6 +19,8 @@ License: Apache-2.0
 AutoProv: no
 # From version 4.19 on, rpmbuild makes a package require the owners of its files.
 Provides: user(konsul) group(konsul)
+# rpmbuild also makes a package with a configuration file require this, and dnf refuses it otherwise.
+Provides: config(konsul) = %{version}-%{release}
 Requires(pre): /usr/sbin/groupadd /usr/sbin/useradd
 Requires(post): coreutils sed
 # For `systemctl reload`.

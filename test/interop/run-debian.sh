@@ -76,6 +76,7 @@ run_script test/interop/simulation-page.mjs
 run_script test/interop/terminal.mjs
 step test/interop/deploy.mjs bash test/interop/deploy.sh
 run_script test/interop/downloads.mjs
+run_script test/interop/systemd.mjs
 run_script test/interop/ansible.mjs
 run_script test/interop/monitoring.mjs
 step command-blocks npx --no-install vitest run --project project test/project/command-blocks

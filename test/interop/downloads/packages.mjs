@@ -125,6 +125,9 @@ export async function checkRpm(work) {
 /** rpmbuild reads the needs from the executable. Those of the .deb are written by hand. */
 export async function checkNeeds(rpm, deb) {
   const needs = await run(['rpm', '--query', '--package', '--requires', rpm]);
+  // The tests install with --nodeps, but dnf refuses a package that needs a part of itself and lacks it.
+  const provides = (await run(['rpm', '--query', '--package', '--provides', rpm])).split('\n');
+  for (const need of needs.match(/^\w+\(konsul\).*/gm)) assert(provides.includes(need), need);
   const highest = (name) =>
     needs
       .match(new RegExp(`(?<=\\(${name}_)[\\d.]+`, 'g'))
