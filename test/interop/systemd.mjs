@@ -1,6 +1,7 @@
 // Runs the .deb under systemd, on Debian machines. It needs root on x64.
 //   node test/interop/systemd.mjs [--full] [--deb FOLDER]
-// --full waits for the unit's own limit of starts, and upgrades the package of the last release.
+// --full waits for the unit's own limit of starts, types commands in four datacenters, and
+// upgrades the package of the last release.
 import { parseArgs } from 'node:util';
 import { machinesTest } from './machines/machines-test.mjs';
 import { buildDeb, buildReleasedDeb, debIn } from './machines/packages.mjs';
@@ -35,8 +36,8 @@ await machinesTest({
     await step('an agent that cannot start fails its unit', () =>
       unit.checkFailure(one, values.full),
     );
-    await step('the commands of konsulctl work', () => checkCommands(install));
     if (!values.full) return;
+    await step('the commands of konsulctl work', () => checkCommands(install));
     const old = await install('old', debIn(`${work}/last`));
     await step('an upgrade keeps the first configuration', () => unit.checkUpgrade(old, own));
   },

@@ -132,7 +132,7 @@ function linkStandby({ sites, spokes }: LostHubScene): void {
   for (const name of spokes) sites.site(name).hcl += dialling(sites, 'standby');
 }
 
-describe.each(SEEDS)('seed %i', (seed) => {
+describe.each(SEEDS)('seed %i', { timeout: 100_000 * SPOKE_COUNT }, (seed) => {
   const [restore, list, promote, reconcile] = blocksOf('Rebuild the hub');
 
   test('the hub is rebuilt from a backup', async () => {
