@@ -473,7 +473,7 @@ describe('a damaged Raft log', () => {
     await writeFile(path, bytes);
     await server.launch();
     await eventually(() => expect(server.isRunning).toBe(false));
-    expect(await server.end('SIGTERM')).toBe(143);
+    expect(await server.end('SIGTERM')).toBe(1);
     const log = await server.logTail();
     expect(log).toContain(path);
     expect(log).toMatch(/damaged at byte \d+/);
