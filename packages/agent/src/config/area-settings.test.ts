@@ -4,8 +4,10 @@ import { declaredAreas } from './area-settings.js';
 import { loadConfig } from './load-config.js';
 import { FakeConfigHost } from './testing/fake-config-host.js';
 
+const SERVER = 'data_dir = "/d", server = true, insecure = true';
+
 function load(...files: readonly string[]): Promise<AgentConfig> {
-  const hcl = ['data_dir = "/d", server = true, insecure = true', ...files];
+  const hcl = [SERVER, ...files];
   return loadConfig({ hcl }, { host: new FakeConfigHost({}) });
 }
 
@@ -22,6 +24,16 @@ test('the blocks of all files add up, and declare one area for each peer', async
     { ...plain, peerDatacenter: 'shop', retryJoin: ['shop.example.com'], isTenant: true },
     { ...plain, peerDatacenter: 'lab', hasTokenInOverviews: false },
   ]);
+});
+
+test.each([
+  ['a.json', '{"area": {"peer_datacenter": "east", "relay_to": ["*"]}}'],
+  ['a.json', '{"area": [{"peer_datacenter": ["east"], "relay_to": ["*"]}]}'],
+  ['a.yaml', 'area:\n  - peer_datacenter: east\n    relay_to: ["*"]'],
+])('%s declares an area by %j', async (name, text) => {
+  const host = new FakeConfigHost({ [`/${name}`]: text });
+  const config = await loadConfig({ paths: [`/${name}`], hcl: [SERVER] }, { host });
+  expect(declaredAreas(config)).toMatchObject([{ peerDatacenter: 'east', relayTo: ['*'] }]);
 });
 
 test.each([

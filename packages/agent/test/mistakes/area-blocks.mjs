@@ -11,6 +11,20 @@ export const mistakes = [
     test,
   },
   {
+    name: 'half of the voters change an area',
+    file: `${AREAS}/server/block-agreement.ts`,
+    text: '2 * count > voters.length',
+    replacement: '2 * count >= voters.length',
+    test,
+  },
+  {
+    name: "a tenant's block confirms one that trusts the peer",
+    file: `${AREAS}/declarations.ts`,
+    text: '...lists, isTenant,',
+    replacement: '...lists,',
+    test,
+  },
+  {
     name: 'a server without a vote confirms a block',
     file: `${AREAS}/server/block-agreement.ts`,
     text: 'voters.some((voter) => voter.id === id)',

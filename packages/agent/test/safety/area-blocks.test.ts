@@ -17,6 +17,7 @@ import { areaApply } from '../../src/features/links/areas/endpoints.js';
 import { confirmMethod } from '../../src/features/links/areas/server/block-agreement.js';
 import { declaredAreasServer } from '../../src/features/links/areas/server/declared-areas.js';
 import { areaWith } from '../../src/features/links/areas/table.js';
+import { readEntry } from '../../src/features/mesh/config-entries/read-entry.js';
 import { requireIsolable } from '../../src/features/operations/snapshots/server/restore-links.js';
 import { treeOf } from '../../src/store/state.js';
 import { serverTags } from '../support/pool-members.js';
@@ -36,8 +37,8 @@ type Blocks = readonly AreaSettings[];
 /** The blocks of another server, or the reason why it gives no answer. */
 type Other = Blocks | 'release 0.10' | 'silent';
 
-/** The leader of three voters. A fourth server, which does not vote, always has the leader's blocks. */
-function startLeader(holder = new Datacenter()) {
+/** The leader of four servers, of which the last always has the leader's blocks. By default, that one does not vote. */
+function startLeader(holder = new Datacenter(), voterIds = ['s0', 's1', 's2']) {
   const lasting = { replace: vi.fn() };
   const context = { ...holder.context(SECURED), nodeId: 's0', conditions: lasting };
   let files: readonly Other[] = [];
@@ -53,7 +54,7 @@ function startLeader(holder = new Datacenter()) {
     const tags = encodeServerTags(serverTags({ id, rpcPort }));
     return { name: id, status: 'alive', endpoint: { host: id }, tags };
   });
-  const voters = ['s0', 's1', 's2'].map((id) => ({ id }));
+  const voters = voterIds.map((id) => ({ id }));
   const propose = async (entry: Uint8Array) => holder.apply(entry, holder.appliedIndex + 1);
   const module = declaredAreasServer({
     context,
@@ -92,6 +93,7 @@ describe('the leader applies its block', () => {
   test.each<[string, Other]>([
     ['another block', CLOSED],
     ['a key more', [blockOf('dc2', { relayTo: ['dc3', 'dc4'], hasTokenInOverviews: false })]],
+    ['an address more', [blockOf('dc2', { relayTo: ['dc3', 'dc4'], retryJoin: ['old'] })]],
     ['no block', []],
     ['release 0.10', 'release 0.10'],
     ['no answer', 'silent'],
@@ -103,6 +105,19 @@ describe('the leader applies its block', () => {
     await reload(RELAYING, other, [blockOf('DC2', { relayTo: ['dc4', 'dc3'] })]);
     expect(area()).toMatchObject({ relayTo: ['dc3', 'dc4'], useTls: true });
     expect(evidence()).toBeUndefined();
+  });
+
+  test('but not with half of the voters', async () => {
+    const { reload, area, evidence } = startLeader(new Datacenter(), ['s0', 's1', 's2', 's3']);
+    await reload(RELAYING, CLOSED, CLOSED);
+    expect(area()).toBeUndefined();
+    expect(evidence()).toContain('only 2 of 4');
+  });
+
+  test('but trusts no peer that most voters declare a tenant', async () => {
+    const { reload, area } = startLeader();
+    await reload(CLOSED, TENANT, TENANT);
+    expect(area()).toBeUndefined();
   });
 
   test('but not one that a reload has removed while it asked', async () => {
@@ -133,6 +148,16 @@ describe('the leader applies its block', () => {
     await reload([blockOf('dc2', { hasTokenInOverviews: false })]);
     expect(area()?.hasTokenInOverviews).toBeUndefined();
   });
+});
+
+test('a server confirms its blocks only to its own datacenter', async () => {
+  const { holder, reload, call } = startLeader();
+  await reload(RELAYING);
+  const [, , body] = call.mock.calls[0] ?? expect.unreachable();
+  const [, confirm] = confirmMethod({ context: holder.context({ areas: RELAYING }) } as never);
+  const answerTo = (datacenter: string) => confirm({ peer: { datacenter } } as never, body);
+  expect(await answerTo('dc1')).toEqual(body);
+  expect(await answerTo('dc2')).toHaveLength(0);
 });
 
 test('a command cannot contradict a block, and a removed block leaves its area to commands', async () => {
@@ -226,7 +251,7 @@ describe('an empty primary', () => {
     expect(await isWaitingAfter()).toBe(false);
   });
 
-  test('stays empty with the tokens of changed files, but not with a token of an operator', async () => {
+  test('stays empty with the tokens of changed files and of logins, but not with a token of an operator', async () => {
     const { holder, isWaitingAfter } = start();
     let count = 0;
     const ids = () => ({ accessorId: `accessor-${++count}`, createTimeMs: 0 });
@@ -234,9 +259,29 @@ describe('an empty primary', () => {
       holder.run({ type: 'acl-built-ins', ...missingBuiltIns(holder.state, tokens) } as never);
     for (const file of ['old', 'new'])
       add(...[initialToken, agentToken, dnsToken].map((of) => of(`${file}-${of.name}`, ids())));
-    expect(treeOf(holder.state, tokenTable).size).toBe(7);
+    add({ ...initialToken('login', ids()), description: 'a login', authMethod: 'kubernetes' });
+    expect(treeOf(holder.state, tokenTable).size).toBe(8);
     expect(await isWaitingAfter()).toBe(true);
     add({ ...initialToken('own', ids()), description: 'deployments' });
+    expect(await isWaitingAfter()).toBe(false);
+  });
+
+  test('stays empty with as many config entries as its files bootstrap', async () => {
+    const { holder, isWaitingAfter } = start({ configEntries: { bootstrap: [{}] } });
+    const add = (Name: string) => {
+      const entry = readEntry({ Kind: 'service-defaults', Name }) ?? expect.unreachable();
+      holder.run({ type: 'config-set', entry, isConditional: false, expectedIndex: 0 });
+    };
+    add('web');
+    expect(await isWaitingAfter()).toBe(true);
+    add('db');
+    expect(await isWaitingAfter()).toBe(false);
+  });
+
+  test('does not wait after its removal from a federation', async () => {
+    const { role } = new Datacenter({});
+    const { holder, isWaitingAfter } = start();
+    holder.setRole({ removal: role.record });
     expect(await isWaitingAfter()).toBe(false);
   });
 

@@ -186,6 +186,21 @@ test('a repetition by the router is not refused if the first attempt was applied
   expect([code, textOf(all.us.store.view.get('n'))]).toEqual(['UNREACHABLE', '1']);
 });
 
+test('a write is not called refused while an earlier attempt may still arrive', async () => {
+  let isAllowed = false;
+  const all = await twoDatacenters({ mayWrite: () => isAllowed });
+  let deliverLate = (): Promise<unknown> => expect.unreachable();
+  all.network.write = async (send) => {
+    deliverLate = send;
+    all.network.write = (again) => again();
+    throw new Error('timed out');
+  };
+  const { code } = await failureOf(all, all.us.replicator.write([set('k', 2)]));
+  isAllowed = true;
+  await all.world.complete(deliverLate());
+  expect([code, all.eu.read()]).toEqual(['UNREACHABLE', '2']);
+});
+
 test.each(['DATACENTER_UNREACHABLE', 'UNKNOWN_METHOD'])('%s ends a write at once', async (code) => {
   const all = await twoDatacenters(OPEN);
   let count = 0;
