@@ -62,6 +62,23 @@ test('a working datacenter takes every global write while it becomes a hub', () 
     },
   ));
 
+test.each([true, false])('a peer with a federation of its own ends the wait (acl: %s)', (acl) =>
+  inSites(
+    {
+      acl,
+      datacenters: ['dc1', 'dc2'],
+      config: ({ datacenter }) =>
+        datacenter === 'dc1' ? 'area { peer_datacenter = "dc2" }' : 'primary_datacenter = "dc2"',
+    },
+    async (sites) => {
+      await sites.until(async () => (await sites.status('dc2'))?.Role === 'primary');
+      expect(await write(sites)).toMatch(WAITS);
+      await sites.reload(`primary_datacenter = "dc2"\n${SPOKE}`, 'dc2-server1');
+      await sites.until(async () => (await write(sites)) === 'true');
+    },
+  ),
+);
+
 describe('an emptied hub', () => {
   test.each(SEEDS)(
     'takes no global write through a cut and elections, and returns (seed %d)',
