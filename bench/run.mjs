@@ -16,6 +16,7 @@ const benches = {
   sidecars: 'traffic/sidecars.mjs',
   agent: 'agent/speed.mjs',
   consul: 'agent/consul.mjs',
+  routes: 'routes/run.mjs',
   agentless: 'agent/agentless.mjs',
   calls: 'agent/calls.mjs',
   global: 'agent/global.mjs',

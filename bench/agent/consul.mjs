@@ -9,6 +9,7 @@ import { readOptions } from '../../test/support/load/options.mjs';
 import { findPrograms } from '../../test/support/processes/programs.mjs';
 import { ip, isInOwnNetwork } from '../../test/support/processes/separate-network.mjs';
 import { chartOf } from './consul/chart.mjs';
+import { clearConsulVariables } from './consul/clusters.mjs';
 import { ROWS } from './consul/rows.mjs';
 import { TOKEN_COUNT, TOKEN_REQUESTS } from './consul/tokens.mjs';
 import { runRows } from './speed/run-rows.mjs';
@@ -62,11 +63,7 @@ const options = readOptions(
   },
 );
 
-// The variables of Consul would redirect commands.
-for (const name of Object.keys(process.env)) {
-  if (name.startsWith('CONSUL_')) delete process.env[name];
-}
-process.env['CHECKPOINT_DISABLE'] = '1';
+clearConsulVariables();
 
 /** The name and release of a program, such as "Consul v1.7.3". */
 function versionOf(command) {

@@ -46,14 +46,18 @@ export function tokenWithIdentity(ServiceName) {
   return { Policies: [{ Name: SHARED_POLICY }], ServiceIdentities: [{ ServiceName }] };
 }
 
-/** Waits until all agents accept tokens, and writes the shared policy and the folders `app/N/`. */
-export async function writePolicyAndFolders(cluster) {
-  const server = cluster.http(0);
-  await until('all agents have left the legacy ACLs', async () => {
-    const members = await requestJson(server, 'GET', '/v1/agent/members');
+export function untilTokensWork(cluster) {
+  return until('all agents have left the legacy ACLs', async () => {
+    const members = await requestJson(cluster.http(0), 'GET', '/v1/agent/members');
     const ready = members.filter(({ Tags }) => Tags.acls !== LEGACY_MODE);
     return ready.length === cluster.numbers.length;
   });
+}
+
+/** Waits until all agents accept tokens, and writes the shared policy and the folders `app/N/`. */
+export async function writePolicyAndFolders(cluster) {
+  const server = cluster.http(0);
+  await untilTokensWork(cluster);
   const unused = range(RULE_COUNT - USED_RULES.length).map(
     (team) => `key_prefix "team/${team}/" { policy = "read" }`,
   );

@@ -14,6 +14,14 @@ export const WITH_CLIENT = {
   settings: { performance: { raft_multiplier: 5 } },
 };
 
+/** Removes Consul's variables, which would redirect commands, and turns off its check for updates. */
+export function clearConsulVariables() {
+  for (const name of Object.keys(process.env)) {
+    if (name.startsWith('CONSUL_')) delete process.env[name];
+  }
+  process.env['CHECKPOINT_DISABLE'] = '1';
+}
+
 /** The options with the single executable as a third side, if there is one. */
 export function withExecutable(options) {
   const { commands, executable } = options;
