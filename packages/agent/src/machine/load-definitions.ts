@@ -192,9 +192,8 @@ export function checksWaitingFor(
   config: ConfiguredDefinitions,
   maker: RecordMaker,
 ): readonly CheckRecord[] {
-  return configuredRecords(config, maker).checks.filter(
-    ({ check }) => check.serviceId === serviceId,
-  );
+  const checks = config.checks.filter((check) => check.serviceId === serviceId);
+  return configuredRecords({ ...config, services: [], checks }, maker).checks;
 }
 
 async function loadPersistedServices(
