@@ -1,10 +1,12 @@
 import type { Buffer } from 'node:buffer';
 import { createPrivateKey, createPublicKey, randomBytes, X509Certificate } from 'node:crypto';
-import { signingKeyOf } from './keys.js';
+import { type SigningKey, signingKeyOf } from './keys.js';
 import { constraintProblem, permitDomains } from './name-constraints.js';
 import { decodeCertificate, x509 } from './x509.js';
 
 const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
+/** Encoded once, since nearly all certificates have them. */
+const PEER_USES = usesOf('peer');
 
 /** The subject alternative names of a certificate. */
 export interface AlternativeNames {
@@ -55,8 +57,9 @@ export async function issueCertificate(
 ): Promise<string> {
   const unit = form.unit === undefined ? [] : [{ OU: [form.unit] }];
   const subject = [...unit, { CN: [form.commonName] }];
-  const keyId = await x509.SubjectKeyIdentifierExtension.create(new x509.PublicKey(publicKeyPem));
-  return await sign({ form, subject, publicKeyPem, signer, further: [keyId] });
+  const publicKey = new x509.PublicKey(publicKeyPem);
+  const keyId = await x509.SubjectKeyIdentifierExtension.create(publicKey);
+  return await sign({ form, subject, publicKey, signer, further: [keyId] });
 }
 
 /**
@@ -71,33 +74,30 @@ export async function crossSign(
 ): Promise<string> {
   const root = decodeCertificate(rootPem);
   const form: CertificateForm = { ...life, commonName: '', use: 'authority' };
-  const publicKeyPem = root.publicKey.toString('pem');
+  const { publicKey } = root;
   // Keep the root's key identifier: certificates that the root has signed refer to it.
   const kept = [x509.SubjectAlternativeNameExtension, x509.SubjectKeyIdentifierExtension].flatMap(
     (kind) => root.getExtension<x509.Extension>(kind) ?? [],
   );
-  return await sign({ form, subject: root.subjectName, publicKeyPem, signer, further: kept });
+  return await sign({ form, subject: root.subjectName, publicKey, signer, further: kept });
 }
 
 async function sign({
   form,
   subject,
-  publicKeyPem,
+  publicKey,
   signer,
   further,
 }: {
   readonly form: CertificateForm;
   readonly subject: NonNullable<x509.X509CertificateCreateParamsName>;
-  readonly publicKeyPem: string;
+  readonly publicKey: x509.PublicKey;
   readonly signer: Signer;
   readonly further: readonly x509.Extension[];
 }): Promise<string> {
-  const { key, algorithm } = await signingKeyOf(signer.privateKeyPem);
-  refuseForeignKey(signer);
-  refuseForbiddenNames(signer, form.names);
-  const publicKey = new x509.PublicKey(publicKeyPem);
-  const issuer =
-    signer.certificatePem === undefined ? undefined : decodeCertificate(signer.certificatePem);
+  const { key, algorithm, issuer, keyId = issuerKeyId(further) } = await decodeSigner(signer);
+  const problem = issuer && constraintProblem(issuer, form.names ?? {});
+  if (problem) throw new RangeError(`the CA has name constraints: ${problem}`);
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: form.serial ?? randomSerial(),
     subject,
@@ -108,9 +108,30 @@ async function sign({
     signingAlgorithm: algorithm,
     publicKey,
     signingKey: key,
-    extensions: [...extensionsOf(form), ...further, ...issuerKeyId(issuer?.extensions ?? further)],
+    extensions: [...extensionsOf(form), ...further, ...keyId],
   });
   return `${certificate.toString('pem').trim()}\n`;
+}
+
+interface DecodedSigner extends SigningKey {
+  /** Absent for a certificate that signs itself, like `keyId`. */
+  readonly issuer?: x509.X509Certificate;
+  readonly keyId?: readonly x509.Extension[];
+}
+
+/** Decoding a signer costs more than signing. An entry lives as long as the caller keeps its signer. */
+const decodedSigners = new WeakMap<Signer, DecodedSigner>();
+
+async function decodeSigner(signer: Signer): Promise<DecodedSigner> {
+  const known = decodedSigners.get(signer);
+  if (known !== undefined) return known;
+  const signingKey = await signingKeyOf(signer.privateKeyPem);
+  if (signer.certificatePem === undefined) return signingKey;
+  refuseForeignKey(signer.certificatePem, signer.privateKeyPem);
+  const issuer = decodeCertificate(signer.certificatePem);
+  const decoded = { ...signingKey, issuer, keyId: issuerKeyId(issuer.extensions) };
+  decodedSigners.set(signer, decoded);
+  return decoded;
 }
 
 /**
@@ -131,15 +152,9 @@ function issuerKeyId(ofIssuer: readonly x509.Extension[]): x509.Extension[] {
  * Throws if a signer's key does not belong to its certificate: no program would accept the
  * certificates that it signs.
  */
-function refuseForeignKey({ certificatePem, privateKeyPem }: Signer): void {
-  if (certificatePem === undefined) return;
+function refuseForeignKey(certificatePem: string, privateKeyPem: string): void {
   if (new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(privateKeyPem))) return;
   throw new RangeError('the key does not match the certificate');
-}
-
-function refuseForbiddenNames({ certificatePem }: Signer, names: AlternativeNames = {}): void {
-  const problem = certificatePem && constraintProblem(certificatePem, names);
-  if (problem) throw new RangeError(`the CA has name constraints: ${problem}`);
 }
 
 function extensionsOf({
@@ -154,10 +169,16 @@ function extensionsOf({
     ...ips.map((value) => ({ type: 'ip' as const, value })),
     ...uris.map((value) => ({ type: 'url' as const, value })),
   ];
-  const { digitalSignature, keyEncipherment, keyCertSign, cRLSign } = x509.KeyUsageFlags;
   return [
     ...(all.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(all)]),
     ...(permittedDomains.length === 0 ? [] : [permitDomains(permittedDomains)]),
+    ...(use === 'peer' ? PEER_USES : usesOf(use, pathLength)),
+  ];
+}
+
+function usesOf(use: CertificateForm['use'], pathLength?: number): x509.Extension[] {
+  const { digitalSignature, keyEncipherment, keyCertSign, cRLSign } = x509.KeyUsageFlags;
+  return [
     new x509.BasicConstraintsExtension(use === 'authority', pathLength, true),
     new x509.KeyUsagesExtension(
       digitalSignature | (use === 'authority' ? keyCertSign | cRLSign : keyEncipherment),

@@ -21,15 +21,16 @@ export interface WantedNames {
 }
 
 /**
- * Returns the reason why an authority may not sign for these names, or undefined if it may. One
- * forbidden name would make programs refuse the whole certificate. Source: RFC 5280, section
- * 4.2.1.10.
+ * Returns the reason why an authority, in PEM or decoded, may not sign for these names, or undefined
+ * if it may. One forbidden name would make programs refuse the whole certificate. Source: RFC 5280,
+ * section 4.2.1.10.
  */
 export function constraintProblem(
-  authorityPem: string,
+  authority: string | x509.X509Certificate,
   { dns = [], ips = [] }: WantedNames,
 ): string | undefined {
-  const extension = decodeCertificate(authorityPem).getExtension(NAME_CONSTRAINTS);
+  const certificate = typeof authority === 'string' ? decodeCertificate(authority) : authority;
+  const extension = certificate.getExtension(NAME_CONSTRAINTS);
   if (extension === null) return undefined;
   const constraints = AsnConvert.parse(extension.value, NameConstraints);
   const [permitted, excluded] = [constraints.permittedSubtrees, constraints.excludedSubtrees].map(
