@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { readTar } from '../features/operations/snapshots/tar.js';
+import { TarReader } from '../features/operations/snapshots/tar.js';
 import { FakeHost } from './testing/fake-host.js';
 
 const answers = {
@@ -18,10 +18,13 @@ test('debug writes an archive of all answers of the agent, and names the missing
   const { code, stdout, stderr } = await host.run('debug', ...flags);
   expect([code, stdout.split('\n').at(-2)]).toEqual([0, 'Saved debug archive: out/case.tar.gz']);
   expect(stderr).toMatch(/^raft\.json is not whole: .*no answer.*\n$/);
-  const files = readTar(gunzipSync(host.files['out/case.tar.gz'] ?? ''));
-  const texts = Object.fromEntries(
-    files.map(({ name, bytes }) => [name, Buffer.from(bytes).toString()]),
-  );
+  const texts: Record<string, string> = {};
+  const tar = new TarReader((name) => {
+    texts[name] = '';
+    return (bytes) => (texts[name] += Buffer.from(bytes).toString());
+  });
+  tar.push(gunzipSync(host.files['out/case.tar.gz'] ?? ''));
+  tar.finish();
   expect(Object.keys(texts).sort()).toEqual(
     ['agent.json', 'host.json', 'index.json', 'konsul.log', 'members-lan.json', 'members.json']
       .concat('metrics.json')

@@ -13,7 +13,7 @@ import {
 } from './snapshot-frame.js';
 import { SnapshotHash } from './snapshot-hash.js';
 import type { State } from './state.js';
-import { StateLoader } from './state-loader.js';
+import { RowChecker, StateLoader } from './state-loader.js';
 import type { StateSchema } from './state-schema.js';
 import type { AnyTable } from './table.js';
 
@@ -40,6 +40,8 @@ export interface SnapshotReaderOptions {
    * are lowered to this value. Default: no limit.
    */
   readonly indexMax?: number;
+  /** Reads and checks every record, but keeps none, so the resulting state has no rows. */
+  readonly isOnlyChecking?: boolean;
 }
 
 /** Builds a state from the bytes of a snapshot, which may come in parts of any size. */
@@ -47,7 +49,7 @@ export class SnapshotReader {
   readonly #schema: StateSchema;
   readonly #recordBytesMax: number;
   readonly #indexMax: number;
-  readonly #loader: StateLoader = new StateLoader();
+  readonly #loader: StateLoader | RowChecker;
   readonly #hash: SnapshotHash = new SnapshotHash();
   readonly #reader: SharingReader = new SharingReader(new Uint8Array(0));
   #pending: Uint8Array[] = [];
@@ -62,6 +64,7 @@ export class SnapshotReader {
 
   constructor(schema: StateSchema, options: SnapshotReaderOptions = {}) {
     this.#schema = schema;
+    this.#loader = options.isOnlyChecking === true ? new RowChecker() : new StateLoader();
     this.#recordBytesMax = options.recordBytesMax ?? 16 * 1024 * 1024;
     this.#indexMax = options.indexMax ?? Number.POSITIVE_INFINITY;
   }

@@ -52,6 +52,22 @@ describe('a snapshot', () => {
     },
   );
 
+  test.prop([history, fc.nat(), fc.nat(255)])(
+    'that is only checked keeps no rows, and is refused exactly when a restore refuses it',
+    (commands, at, flip) => {
+      const bytes = bytesOf(stateAfter(commands));
+      const damaged = bytes.map((byte, place) =>
+        place === at % bytes.length ? byte ^ flip : byte,
+      );
+      for (const given of [bytes, damaged]) {
+        const checker = new SnapshotReader(stateSchema, { isOnlyChecking: true });
+        checker.push(given);
+        const restored = read([given]);
+        expect(checker.finish()).toEqual(isState(restored) ? { ...restored, trees: {} } : restored);
+      }
+    },
+  );
+
   test.prop([history, history])(
     'gives the same state after further commands as a server that applied all commands',
     (before, after) => {

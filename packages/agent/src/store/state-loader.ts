@@ -39,6 +39,23 @@ export class StateLoader implements RowFinder {
   }
 }
 
+/** Takes rows as a {@link StateLoader} does, and throws where that would, but keeps none. */
+export class RowChecker implements RowFinder {
+  put(table: AnyTable, row: unknown): void {
+    const packed = table.pack(row, this);
+    table.key(packed);
+    for (const further in table.emptyTrees) table.furtherKeys(further, packed);
+  }
+
+  find(): undefined {
+    return undefined;
+  }
+
+  finish(): Generator<undefined, State['trees']> {
+    return new StateLoader().finish();
+  }
+}
+
 class TableLoader {
   readonly primary: TreeLoader<unknown>;
   readonly #table: AnyTable;

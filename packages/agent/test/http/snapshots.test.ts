@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
-import { readState } from '../../src/cli/commands/snapshot/read-image.js';
+import { restorableState } from '../../src/cli/commands/snapshot/read-image.js';
 import { kvTable } from '../../src/features/data/kv/table.js';
 import { openImage } from '../../src/features/operations/snapshots/archive.js';
 import { snapshotSave } from '../../src/features/operations/snapshots/endpoints.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import { encodeSnapshot } from '../../src/store/snapshot.js';
-import { emptyState, type State, treeOf } from '../../src/store/state.js';
+import { emptyState, treeOf } from '../../src/store/state.js';
 import { start, stopAgentsAfterEach } from '../federation/agents.js';
 import { HttpHarness } from './http-harness.js';
 
@@ -30,8 +30,9 @@ test('a backup that a token asks for has all keys, also through a client agent',
   for (const agent of [server, client]) {
     const response = await fetch(`http://${agent.at('http')}/v1/snapshot`, { headers });
     expect(response.status).toBe(200);
-    const state = readState(await openImage(new Uint8Array(await response.arrayBuffer())));
-    expect([...treeOf(state as State, kvTable).entries()]).toHaveLength(12);
+    const image = await openImage(new Uint8Array(await response.arrayBuffer()));
+    const state = restorableState(image, 'the answer');
+    expect([...treeOf(state, kvTable).entries()]).toHaveLength(12);
   }
 });
 

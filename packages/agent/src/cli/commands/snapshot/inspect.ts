@@ -77,7 +77,7 @@ interface Description {
 
 function describeOurs(path: string, image: Image): Description {
   const { origin, state } = image;
-  restorableState(image, path);
+  restorableState(image, path, { isOnlyChecking: true });
   return {
     origin,
     contents: countRecords(stateSchema, state),

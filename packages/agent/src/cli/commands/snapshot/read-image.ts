@@ -8,7 +8,7 @@ import {
   openImage,
 } from '../../../features/operations/snapshots/archive.js';
 import { stateSchema } from '../../../features/state-machine.js';
-import { type SnapshotFailure, SnapshotReader } from '../../../store/snapshot-reader.js';
+import { SnapshotReader, type SnapshotReaderOptions } from '../../../store/snapshot-reader.js';
 import type { State } from '../../../store/state.js';
 import type { CliHost } from '../../command.js';
 
@@ -41,16 +41,19 @@ export function sourceName(path: string): string {
   return path === STANDARD_STREAM ? 'standard input' : path;
 }
 
-/** Reads the state of an image to its end mark, as a restore does. */
-export function readState({ state }: Pick<Image, 'state'>): State | SnapshotFailure {
-  const reader = new SnapshotReader(stateSchema);
-  reader.push(state);
-  return reader.finish();
-}
-
-/** Like {@link readState}. @throws AgentError if the state cannot be restored. */
-export function restorableState(image: Image, path: string): State {
-  const read = readState(image);
+/**
+ * Reads the state of an image to its end mark, as a restore does.
+ *
+ * @throws AgentError if the state cannot be restored.
+ */
+export function restorableState(
+  image: Image,
+  path: string,
+  options?: SnapshotReaderOptions,
+): State {
+  const reader = new SnapshotReader(stateSchema, options);
+  reader.push(image.state);
+  const read = reader.finish();
   if (!('message' in read)) return read;
   const advice = read.code === 'INCOMPLETE' ? '. It is cut off: save a new one' : '';
   throw new AgentError(

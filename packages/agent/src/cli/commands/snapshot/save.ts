@@ -1,12 +1,14 @@
 import { join, parse } from 'node:path';
 import { valueFlags } from '@konsul/runtime/command-line/internal';
 import { AgentError } from '../../../errors.js';
-import { type ArchiveError, openImage } from '../../../features/operations/snapshots/archive.js';
+import { type ArchiveError, scanImage } from '../../../features/operations/snapshots/archive.js';
+import { stateSchema } from '../../../features/state-machine.js';
+import { SnapshotReader } from '../../../store/snapshot-reader.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CliHost } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
-import { onlyFile, readState, STANDARD_STREAM } from './read-image.js';
+import { onlyFile, STANDARD_STREAM } from './read-image.js';
 
 /** `snapshot save`. Source: Consul's command of that name. */
 export const snapshotSave: CliCommand = {
@@ -24,10 +26,13 @@ export const snapshotSave: CliCommand = {
     const additions = readAdditions(flags.text('append-filename'));
     if (given === STANDARD_STREAM) checkOutput(host, additions);
     const { body } = await attempt('Error saving snapshot', client.request('GET /v1/snapshot'));
-    const { origin, state } = await openImage(body).catch((error: ArchiveError) => {
-      throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${error.message}`);
-    });
-    const read = readState({ state });
+    const reader = new SnapshotReader(stateSchema, { isOnlyChecking: true });
+    const origin = await scanImage(body, (bytes) => reader.push(bytes)).catch(
+      (error: ArchiveError) => {
+        throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${error.message}`);
+      },
+    );
+    const read = reader.finish();
     const failure = 'message' in read ? read : undefined;
     // The state of a later release is saved, although this program cannot read all of it.
     if (failure !== undefined && failure.code !== 'FORMAT') {

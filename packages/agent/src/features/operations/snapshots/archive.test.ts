@@ -1,8 +1,8 @@
 import { gzipSync } from 'node:zlib';
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect, it } from 'vitest';
-import { openImage, packImage } from './archive.js';
-import { writeTar } from './tar.js';
+import { openImage, packImage, scanImage } from './archive.js';
+import { TarReader, writeTar } from './tar.js';
 
 const origin = {
   datacenter: 'dc1',
@@ -51,6 +51,15 @@ describe('an archive of a snapshot', () => {
     expect(takenMax).toBeLessThanOrEqual(8);
   });
 
+  it('is scanned in parts that are much smaller than a large state', async () => {
+    const state = new Uint8Array(8 * 1024 * 1024);
+    const sizes: number[] = [];
+    const archive = await packImage({ origin, state: [state] });
+    expect(await scanImage(archive, ({ length }) => sizes.push(length))).toEqual(origin);
+    expect(sizes.reduce((sum, size) => sum + size)).toBe(state.length);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(state.length / 4);
+  });
+
   it.each([
     ['of another program', { Version: 1, Index: 1, Size: 1 }, /another program, Consul/],
     ['of a later format', { Version: 9, Program: 'konsul', Size: 1 }, /format 9, made by a later/],
@@ -74,3 +83,27 @@ describe('an archive of a snapshot', () => {
     );
   });
 });
+
+test.prop([
+  fc.array(fc.uint8Array({ maxLength: 1100, size: 'max' }), { maxLength: 3 }),
+  fc.integer({ min: 100, max: 1500 }),
+])(
+  'a tar archive is read however it is cut into parts, and is incomplete until its end mark',
+  (contents, partBytes) => {
+    const tar = writeTar(contents.map((bytes, at) => ({ name: `file${at}`, bytes })));
+    const found = new Map<string, string>();
+    const reader = new TarReader((name) => {
+      found.set(name, '');
+      return (bytes) => found.set(name, found.get(name) + Buffer.from(bytes).toString('hex'));
+    });
+    // The first of the two empty blocks ends the archive.
+    for (let at = 0; at < tar.length - 512; at += partBytes) {
+      expect(() => reader.finish()).toThrow('the archive is cut off');
+      reader.push(tar.subarray(at, at + partBytes));
+    }
+    reader.finish();
+    expect([...found]).toEqual(
+      contents.map((bytes, at) => [`file${at}`, Buffer.from(bytes).toString('hex')]),
+    );
+  },
+);

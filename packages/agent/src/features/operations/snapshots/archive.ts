@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
-import { createHash } from 'node:crypto';
+import { createHash, type Hash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { paceOf, systemClock } from '@konsul/runtime/internal';
 import { IMAGE_BYTES_MAX } from './endpoints.js';
-import { readTar, type TarFile, tarParts } from './tar.js';
+import { TarReader, tarParts } from './tar.js';
 
 /**
  * The program name that is written into archives, to distinguish them from the archives of other
@@ -135,56 +135,95 @@ export function isOurs({ meta }: OpenArchive): boolean {
  * wrong.
  */
 export async function openArchive(archive: Uint8Array): Promise<OpenArchive> {
-  const files = await unpack(archive);
-  const sums = Buffer.from(fileOf(files, 'SHA256SUMS')).toString('utf8');
-  for (const { name, bytes } of files) {
+  const parts: Uint8Array[] = [];
+  const meta = await scanArchive(archive, (bytes) => parts.push(bytes));
+  return { meta, state: await joined(parts) };
+}
+
+/**
+ * Like {@link openImage}, but passes the state to `takeState` in parts, and keeps none of it. The
+ * parts are checked only once the promise has resolved.
+ */
+export async function scanImage(archive: Uint8Array, takeState: TakeBytes): Promise<ImageOrigin> {
+  return originOf(await scanArchive(archive, takeState));
+}
+
+type TakeBytes = (bytes: Uint8Array) => void;
+
+interface UnpackedFile {
+  readonly name: string;
+  readonly hash: Hash;
+  /** Empty for the state. */
+  readonly parts: Uint8Array[];
+  sizeBytes: number;
+}
+
+async function scanArchive(
+  archive: Uint8Array,
+  takeState: TakeBytes,
+): Promise<OpenArchive['meta']> {
+  const files = await unpack(archive, takeState);
+  const sums = Buffer.concat(fileOf(files, 'SHA256SUMS').parts).toString('utf8');
+  for (const { name, hash } of files) {
     if (name === 'SHA256SUMS') continue;
-    if (!sums.includes(`${(await digestOf([bytes])).sum}  ${name}\n`)) {
+    if (!sums.includes(`${hash.digest('hex')}  ${name}\n`)) {
       throw new ArchiveError(`${name} is damaged: its hash differs from the one in SHA256SUMS`);
     }
   }
-  const state = fileOf(files, 'state.bin');
-  const meta = metaOf(fileOf(files, 'meta.json'));
-  if (meta['Size'] !== state.length) {
+  const { sizeBytes } = fileOf(files, 'state.bin');
+  const meta = metaOf(Buffer.concat(fileOf(files, 'meta.json').parts));
+  if (meta['Size'] !== sizeBytes) {
     throw new ArchiveError('the size of state.bin differs from the one in meta.json');
   }
-  return { meta, state };
+  return meta;
 }
 
 /** The first bytes of the files of age, of GnuPG as text, and of OpenSSL. */
 const ENCRYPTED = /^(age-encryption\.org\/|-----BEGIN (AGE|PGP) |Salted__)/;
 
-async function unpack(archive: Uint8Array): Promise<readonly TarFile[]> {
+async function unpack(archive: Uint8Array, takeState: TakeBytes): Promise<readonly UnpackedFile[]> {
   if (archive.length === 0) throw new ArchiveError('failed to decompress snapshot: it is empty');
   if (ENCRYPTED.test(Buffer.from(archive.subarray(0, 40)).toString('latin1'))) {
     throw new ArchiveError('the snapshot is encrypted: decrypt it first');
   }
+  const files: UnpackedFile[] = [];
+  const tar = new TarReader((name) => {
+    const isState = name === 'state.bin' && !files.some((file) => file.name === name);
+    const file: UnpackedFile = { name, hash: createHash('sha256'), parts: [], sizeBytes: 0 };
+    files.push(file);
+    return (bytes) => {
+      file.hash.update(bytes);
+      file.sizeBytes += bytes.length;
+      if (isState) takeState(bytes);
+      else file.parts.push(bytes);
+    };
+  });
   try {
-    return readTar(await decompress(archive));
+    await decompress(archive, (bytes) => tar.push(bytes));
+    tar.finish();
+    return files;
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new ArchiveError(`failed to decompress snapshot: ${reason}`, { cause });
   }
 }
 
-async function decompress(archive: Uint8Array): Promise<Uint8Array> {
-  const unpacked: Uint8Array[] = [];
+async function decompress(archive: Uint8Array, take: TakeBytes): Promise<void> {
   let sizeBytes = 0;
   const unzip = createGunzip({ chunkSize: ZIP_CHUNK_BYTES });
   await pipeline([archive], unzip, async (chunks: AsyncIterable<Uint8Array>) => {
     for await (const chunk of chunks) {
       sizeBytes += chunk.length;
       if (sizeBytes > ARCHIVE_BYTES_MAX) throw new RangeError(`above ${ARCHIVE_BYTES_MAX} bytes`);
-      unpacked.push(chunk);
+      take(chunk);
     }
   });
-  return await joined(unpacked);
 }
 
-function fileOf(files: readonly TarFile[], name: string): Uint8Array {
+function fileOf(files: readonly UnpackedFile[], name: string): UnpackedFile {
   const file = files.find((candidate) => candidate.name === name);
   if (file === undefined) throw new ArchiveError(`the archive has no ${name}`);
-  return file.bytes;
+  return file;
 }
 
 function metaOf(bytes: Uint8Array): OpenArchive['meta'] {

@@ -29,7 +29,7 @@ export function* tarParts(files: readonly TarFileParts[]): Generator<Uint8Array>
   for (const { name, sizeBytes, parts } of files) {
     yield headerOf(name, sizeBytes);
     yield* parts;
-    yield new Uint8Array((BLOCK_BYTES - (sizeBytes % BLOCK_BYTES)) % BLOCK_BYTES);
+    yield new Uint8Array(paddingOf(sizeBytes));
   }
   yield new Uint8Array(2 * BLOCK_BYTES);
 }
@@ -50,27 +50,58 @@ function headerOf(name: string, sizeBytes: number): Uint8Array {
   return header;
 }
 
-/**
- * Reads the files of a tar archive.
- *
- * @throws RangeError if the bytes are not a tar archive, or are truncated.
- */
-export function readTar(bytes: Uint8Array): readonly TarFile[] {
-  const archive = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const files: TarFile[] = [];
-  for (let at = 0; at + BLOCK_BYTES <= archive.length;) {
-    const header = archive.subarray(at, at + BLOCK_BYTES);
-    if (header.every((byte) => byte === 0)) return files;
+/** Reads a tar archive that comes in parts of any size. It keeps none of the files' bytes. */
+export class TarReader {
+  readonly #open: (name: string) => (bytes: Uint8Array) => void;
+  readonly #header: Buffer = Buffer.alloc(BLOCK_BYTES);
+  #headerBytes = 0;
+  #take: (bytes: Uint8Array) => void = () => undefined;
+  /** The bytes of the present file that are still to come, and those that then fill its last block. */
+  #contentBytes = 0;
+  #paddingBytes = 0;
+  #hasEnded = false;
+
+  /** `open` is called at the start of each file, and returns the function that gets its bytes. */
+  constructor(open: (name: string) => (bytes: Uint8Array) => void) {
+    this.#open = open;
+  }
+
+  /** @throws RangeError if the bytes are not a tar archive. */
+  push(bytes: Uint8Array): void {
+    for (let at = 0; at < bytes.length && !this.#hasEnded;) {
+      const wanted = this.#contentBytes || this.#paddingBytes || BLOCK_BYTES - this.#headerBytes;
+      const part = bytes.subarray(at, at + wanted);
+      at += part.length;
+      if (this.#contentBytes > 0) {
+        this.#contentBytes -= part.length;
+        this.#take(part);
+      } else if (this.#paddingBytes > 0) this.#paddingBytes -= part.length;
+      else this.#takeHeader(part);
+    }
+  }
+
+  /** @throws RangeError if the archive is truncated. */
+  finish(): void {
+    if (!this.#hasEnded) throw new RangeError('the archive is cut off');
+  }
+
+  #takeHeader(part: Uint8Array): void {
+    const header = this.#header;
+    header.set(part, this.#headerBytes);
+    this.#headerBytes = (this.#headerBytes + part.length) % BLOCK_BYTES;
+    if (this.#headerBytes > 0) return;
+    this.#hasEnded = header.every((byte) => byte === 0);
+    if (this.#hasEnded) return;
     const size = header.toString('latin1', 124, 136).replace(/[\0 ]+$/, '');
     if (!/^[0-7]+$/.test(size) || !header.toString('latin1', 257, 262).startsWith('ustar')) {
       throw new RangeError('not a tar archive');
     }
-    const sizeBytes = Number.parseInt(size, 8);
-    const from = at + BLOCK_BYTES;
-    if (from + sizeBytes > archive.length) throw new RangeError('the archive is cut off');
-    const name = header.toString('latin1', 0, 100).replace(/\0.*$/, '');
-    files.push({ name, bytes: archive.subarray(from, from + sizeBytes) });
-    at = from + Math.ceil(sizeBytes / BLOCK_BYTES) * BLOCK_BYTES;
+    this.#contentBytes = Number.parseInt(size, 8);
+    this.#paddingBytes = paddingOf(this.#contentBytes);
+    this.#take = this.#open(header.toString('latin1', 0, 100).replace(/\0.*$/, ''));
   }
-  throw new RangeError('the archive is cut off');
+}
+
+function paddingOf(sizeBytes: number): number {
+  return (BLOCK_BYTES - (sizeBytes % BLOCK_BYTES)) % BLOCK_BYTES;
 }
