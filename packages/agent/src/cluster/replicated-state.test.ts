@@ -1,11 +1,12 @@
 import { TurnQueue } from '@konsul/runtime/internal';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { tombstoneTable } from '../features/data/kv/table.js';
 import { stateRules, stateSchema } from '../features/state-machine.js';
 import { PART_WEIGHT_MAX } from '../request/weight.js';
-import { hashState } from '../store/snapshot.js';
+import { encodeSnapshot, hashState } from '../store/snapshot.js';
 import { treeOf } from '../store/state.js';
+import { StateLoader } from '../store/state-loader.js';
 import { ReplicatedState, STEPS_PER_TURN } from './replicated-state.js';
 
 const VALUE_BYTES = 256;
@@ -107,6 +108,18 @@ describe('long work leaves turns of the event loop to other work', () => {
     expect(hashState(stateSchema, target.holder.state)).toBe(
       hashState(stateSchema, source.holder.state),
     );
+  });
+
+  test('a backup is checked to its end, without a second state', async () => {
+    const replicated = new ReplicatedState(stateRules, new TurnQueue());
+    await replicated.apply(entries.slice(0, 3));
+    const image = Buffer.concat([...encodeSnapshot(stateSchema, replicated.holder.state)]);
+    const put = vi.spyOn(StateLoader.prototype, 'put');
+    onTestFinished(() => put.mockRestore());
+    await replicated.checkBackup(inOneGo([image]));
+    expect(put).not.toHaveBeenCalled();
+    const cutOff = inOneGo([image.subarray(0, -1)]);
+    await expect(replicated.checkBackup(cutOff)).rejects.toThrow('snapshot ends after');
   });
 
   test('an unreadable backup is refused before it replaces any data', async () => {

@@ -104,7 +104,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
     { id, index, sizeBytes = 0 }: Pick<SnapshotMetadata, 'id' | 'index'> & { sizeBytes?: number },
     data: AsyncIterable<Uint8Array>,
   ): Promise<void> {
-    const restored = await this.#read(data, (readBytes) => {
+    const restored = await this.#read(data, new SnapshotReader(this.schema), (readBytes) => {
       this.restoredShare = readBytes / Math.max(sizeBytes, readBytes);
     }).finally(() => {
       this.restoredShare = undefined;
@@ -116,7 +116,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
   }
 
   async checkBackup(data: AsyncIterable<Uint8Array>): Promise<void> {
-    await this.#read(data);
+    await this.#read(data, new SnapshotReader(this.schema, { isOnlyChecking: true }));
   }
 
   /** Applies entries. Yields after each step the number of bytes that it has read or written. */
@@ -176,10 +176,10 @@ export class ReplicatedState implements StateMachine<CommandResult> {
 
   async #read(
     data: AsyncIterable<Uint8Array>,
+    reader: SnapshotReader,
     onProgress?: (readBytes: number) => void,
   ): Promise<State> {
     let readBytes = 0;
-    const reader = new SnapshotReader(this.#rules.schema);
     for await (const chunk of data) {
       for (let at = 0; at < chunk.length; at += PART_WEIGHT_MAX) {
         const failure = reader.push(chunk.subarray(at, at + PART_WEIGHT_MAX));

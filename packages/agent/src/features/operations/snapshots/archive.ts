@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { createHash, type Hash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createGzip } from 'node:zlib';
+import { constants, createGunzip, createGzip } from 'node:zlib';
 import { paceOf, systemClock } from '@konsul/runtime/internal';
 import { IMAGE_BYTES_MAX } from './endpoints.js';
 import { TarReader, tarParts } from './tar.js';
@@ -20,6 +20,8 @@ const ARCHIVE_BYTES_MAX = IMAGE_BYTES_MAX + 1024 * 1024;
 /** Number of bytes that are hashed or copied at a time. */
 const SLICE_BYTES = 1024 * 1024;
 const ZIP_CHUNK_BYTES = 1024 * 1024;
+/** Small parts are dropped before a collection of garbage can move them to the old generation. */
+const UNZIP_CHUNK_BYTES = 65_536;
 
 /**
  * The cluster that an image (a backup of the state) comes from, and the last log entry that the
@@ -55,8 +57,14 @@ export class ArchiveError extends Error {
   override readonly name = 'ArchiveError';
 }
 
-/** Packs an image into a gzipped tar of `meta.json`, `state.bin` and the hashes of both. */
-export async function packImage({ origin, state }: ImageInParts): Promise<Uint8Array> {
+/**
+ * Packs an image into a gzipped tar of `meta.json`, `state.bin` and the hashes of both. With `isHurried`,
+ * it compresses faster and less.
+ */
+export async function packImage(
+  { origin, state }: ImageInParts,
+  { isHurried = false }: { readonly isHurried?: boolean } = {},
+): Promise<Uint8Array> {
   const { sum, sizeBytes } = await digestOf(state);
   const meta = {
     Version: FORMAT_VERSION,
@@ -77,10 +85,11 @@ export async function packImage({ origin, state }: ImageInParts): Promise<Uint8A
     { name: 'state.bin', sizeBytes, parts: state },
     { name: 'SHA256SUMS', sizeBytes: sumBytes.length, parts: [sumBytes] },
   ];
+  const level = isHurried ? constants.Z_BEST_SPEED : constants.Z_DEFAULT_COMPRESSION;
   const packed: Uint8Array[] = [];
   await pipeline(
     tarParts(files),
-    createGzip({ chunkSize: ZIP_CHUNK_BYTES }),
+    createGzip({ chunkSize: ZIP_CHUNK_BYTES, level }),
     async (chunks: AsyncIterable<Uint8Array>) => {
       for await (const chunk of chunks) packed.push(chunk);
     },
@@ -210,7 +219,7 @@ async function unpack(archive: Uint8Array, takeState: TakeBytes): Promise<readon
 
 async function decompress(archive: Uint8Array, take: TakeBytes): Promise<void> {
   let sizeBytes = 0;
-  const unzip = createGunzip({ chunkSize: ZIP_CHUNK_BYTES });
+  const unzip = createGunzip({ chunkSize: UNZIP_CHUNK_BYTES });
   await pipeline([archive], unzip, async (chunks: AsyncIterable<Uint8Array>) => {
     for await (const chunk of chunks) {
       sizeBytes += chunk.length;

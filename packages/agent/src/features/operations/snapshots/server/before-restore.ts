@@ -96,7 +96,8 @@ export class BeforeRestore {
       origin = ofPiece;
       await turns.next();
     }
-    const archive = await offload(() => packImage({ origin: { madeAt, ...origin }, state }));
+    const image = { origin: { madeAt, ...origin }, state };
+    const archive = await offload(() => packImage(image, { isHurried: true }));
     // The restored state goes through the log, and then into a snapshot.
     await this.#requireSpace(archive.length + 2 * restoredBytes + LOG_SEGMENT_BYTES);
     try {

@@ -63,15 +63,25 @@ export function* differentRows(backup: State, running: State): Generator<Differe
       const isGlobal = global !== undefined && key.startsWith(global.prefix);
       return { kind: isGlobal ? globalName : name, key, isGlobal, how };
     };
+    let commonCount = 0;
     for (const { key, value } of saved.entries()) {
       const other = present.get(key);
       if (other === undefined) yield rowAt(key, 'onlyInBackup');
-      else yield isSame(contentOf(value), contentOf(other)) ? undefined : rowAt(key, 'different');
+      else {
+        commonCount += 1;
+        yield hasSameContent(value, other) ? undefined : rowAt(key, 'different');
+      }
     }
+    if (commonCount === present.size) continue;
     for (const { key } of present.entries()) {
       yield saved.get(key) === undefined ? rowAt(key, 'notInBackup') : undefined;
     }
   }
+}
+
+function hasSameContent(one: object, other: object): boolean {
+  // Most rows have the same indexes, too, and need no copies.
+  return isSame(one, other) || isSame(contentOf(one), contentOf(other));
 }
 
 function contentOf(row: { readonly createIndex?: number; readonly modifyIndex?: number }): object {
