@@ -40,6 +40,18 @@ describe('registering a service', () => {
     expect(local.checks().get('own')?.name).toBe('Own');
   });
 
+  test('finds the checks of one service, and those of the node', async () => {
+    const local = await rig.start();
+    await local.registerService(registrationOf({ service: 'web' }, [{ ttlMs: 1000 }]));
+    await local.registerService(registrationOf({ service: 'db' }, [{ ttlMs: 1000 }]));
+    await local.registerCheck({ name: 'disk', ttlMs: 1000 }, '');
+    await local.updateTtl('service:web', { status: 'warning', output: '' });
+    expect(local.checksOf('web')).toMatchObject([{ checkId: 'service:web', status: 'warning' }]);
+    expect(local.checksOf('')).toMatchObject([{ checkId: 'disk' }]);
+    await local.deregisterService('web');
+    expect(local.checksOf('web')).toEqual([]);
+  });
+
   test('fills in the tagged addresses if the address is an IP address, not a name', async () => {
     const local = await rig.start();
     await local.registerService(registrationOf({ service: 'a', address: '10.1.1.1', port: 8 }));

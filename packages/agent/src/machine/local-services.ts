@@ -186,6 +186,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     return this.#state.checkViews;
   }
 
+  checksOf(serviceId: string): readonly LocalCheck[] {
+    return this.#state.checkIdsOf(serviceId).flatMap((id) => this.checks().get(id) ?? []);
+  }
+
   onChange(listener: () => void): () => void {
     return this.#registry.onChange(listener);
   }

@@ -17,6 +17,7 @@ export function createSyncedServices(local: LocalServicesRuntime): LocalServices
   return {
     services: () => local.services(),
     checks: () => local.checks(),
+    checksOf: (serviceId) => local.checksOf(serviceId),
     onChange: (listener) => local.onChange(listener),
     registerService: (registration) => synced(local.registerService(registration)),
     deregisterService: (id) => synced(local.deregisterService(id)),

@@ -1,6 +1,6 @@
 import { request as sendRequest } from 'node:http';
 import { TurnQueue } from '@konsul/runtime/internal';
-import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { plainPart } from '../../src/config/plain-fields.js';
 import { serviceFields } from '../../src/config/service-fields.js';
 import { plainView } from '../../src/kit/plain-views.js';
@@ -425,6 +425,13 @@ describe("the health of the agent's services", () => {
   test('includes the checks of the node', async () => {
     api.local.services.setCheck({ checkId: 'disk', status: 'critical' });
     expect(await api.get('/v1/agent/health/service/id/web-2')).toMatchObject({ status: 503 });
+  });
+
+  test('does not read the checks of other services', async () => {
+    const all = vi.spyOn(api.local.services, 'checks');
+    expect(await api.get('/v1/agent/health/service/id/web-1')).toMatchObject({ status: 200 });
+    expect(await api.get('/v1/agent/health/service/name/web')).toMatchObject({ status: 200 });
+    expect(all).not.toHaveBeenCalled();
   });
 
   test('shows maintenance as the worst status', async () => {

@@ -36,6 +36,9 @@ class FakeServices implements LocalServices {
   checks(): ReadonlyMap<string, LocalCheck> {
     return this.#checks;
   }
+  checksOf(serviceId: string): readonly LocalCheck[] {
+    return [...this.#checks.values()].filter((check) => check.serviceId === serviceId);
+  }
 
   async registerService(registration: ServiceRegistration): Promise<void> {
     const { service } = registration;

@@ -62,6 +62,8 @@ export interface LocalServices {
   services(): ReadonlyMap<string, ServiceDefinition>;
   /** Checks registered on this agent, maintenance included, by id. */
   checks(): ReadonlyMap<string, LocalCheck>;
+  /** The checks of one service, or those of the node if `serviceId` is empty. */
+  checksOf(serviceId: string): readonly LocalCheck[];
 
   /**
    * Adds or replaces a service with its checks. Rejects `INVALID` with `Missing service name`,
