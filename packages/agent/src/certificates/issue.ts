@@ -95,7 +95,7 @@ async function sign({
   readonly signer: Signer;
   readonly further: readonly x509.Extension[];
 }): Promise<string> {
-  const { key, algorithm, issuer, keyId = issuerKeyId(further) } = await decodeSigner(signer);
+  const { key, algorithm, issuer, keyId = issuerKeyId(further) } = decodeSigner(signer);
   const problem = issuer && constraintProblem(issuer, form.names ?? {});
   if (problem) throw new RangeError(`the CA has name constraints: ${problem}`);
   const certificate = await x509.X509CertificateGenerator.create({
@@ -122,10 +122,10 @@ interface DecodedSigner extends SigningKey {
 /** Decoding a signer costs more than signing. An entry lives as long as the caller keeps its signer. */
 const decodedSigners = new WeakMap<Signer, DecodedSigner>();
 
-async function decodeSigner(signer: Signer): Promise<DecodedSigner> {
+function decodeSigner(signer: Signer): DecodedSigner {
   const known = decodedSigners.get(signer);
   if (known !== undefined) return known;
-  const signingKey = await signingKeyOf(signer.privateKeyPem);
+  const signingKey = signingKeyOf(signer.privateKeyPem);
   if (signer.certificatePem === undefined) return signingKey;
   refuseForeignKey(signer.certificatePem, signer.privateKeyPem);
   const issuer = decodeCertificate(signer.certificatePem);

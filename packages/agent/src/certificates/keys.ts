@@ -3,7 +3,7 @@ import {
   createPublicKey,
   generateKeyPair,
   type KeyObject,
-  webcrypto,
+  type webcrypto,
 } from 'node:crypto';
 import { promisify } from 'node:util';
 import { CURVES, DEFAULT_KEY, type KeyKind } from './key-kind.js';
@@ -42,6 +42,7 @@ export function kindOfKey(key: KeyObject): KeyKind | undefined {
 /** A key in the form that the X.509 library needs, and its signing algorithm. */
 export interface SigningKey {
   readonly key: webcrypto.CryptoKey;
+  readonly publicKey: webcrypto.CryptoKey;
   readonly algorithm: {
     readonly name: string;
     readonly hash: string;
@@ -53,7 +54,7 @@ export interface SigningKey {
  * Converts a private key into the form that can sign. @throws RangeError for a key that cannot sign
  * certificates.
  */
-export async function signingKeyOf(privateKeyPem: string): Promise<SigningKey> {
+export function signingKeyOf(privateKeyPem: string): SigningKey {
   const key = createPrivateKey(privateKeyPem);
   const kind = kindOfKey(key);
   if (kind === undefined)
@@ -62,9 +63,9 @@ export async function signingKeyOf(privateKeyPem: string): Promise<SigningKey> {
     kind.type === 'rsa'
       ? { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' }
       : { name: 'ECDSA', hash: 'SHA-256', namedCurve: CURVES[kind.bits] ?? 'P-256' };
-  const bytes = key.export({ type: 'pkcs8', format: 'der' });
   return {
     algorithm,
-    key: await webcrypto.subtle.importKey('pkcs8', bytes, algorithm, false, ['sign']),
+    key: key.toCryptoKey(algorithm, false, ['sign']),
+    publicKey: createPublicKey(key).toCryptoKey(algorithm, true, ['verify']),
   };
 }

@@ -21,7 +21,7 @@ beforeAll(async () => {
     excludedSubtrees: subtreesOf({ dNSName: 'dc9.consul' }, { iPAddress: '10.9.0.0/16' }),
   });
   const privateKeyPem = await createKey();
-  const { key, algorithm } = await signingKeyOf(privateKeyPem);
+  const { key, algorithm } = signingKeyOf(privateKeyPem);
   const made = await x509.X509CertificateGenerator.create({
     subject: 'CN=constrained',
     publicKey: new x509.PublicKey(publicKeyOf(privateKeyPem)),

@@ -1,4 +1,4 @@
-import { publicKeyOf, signingKeyOf } from './keys.js';
+import { signingKeyOf } from './keys.js';
 import { x509 } from './x509.js';
 
 /**
@@ -22,9 +22,8 @@ export async function createRequest(
   privateKeyPem: string,
   names: Partial<Pick<ReadRequest, 'dns' | 'ips' | 'uris'>>,
 ): Promise<string> {
-  const { key, algorithm } = await signingKeyOf(privateKeyPem);
+  const { key, publicKey, algorithm } = signingKeyOf(privateKeyPem);
   const { dns = [], ips = [], uris = [] } = names;
-  const publicKey = await new x509.PublicKey(publicKeyOf(privateKeyPem)).export();
   const request = await x509.Pkcs10CertificateRequestGenerator.create({
     name: 'CN=',
     keys: { privateKey: key, publicKey },

@@ -24,7 +24,7 @@ export async function dated(
 ): Promise<KeyedCertificate> {
   const { by, keyOf, usages = ['serverAuth', 'clientAuth'] } = options;
   const privateKeyPem = keyOf?.privateKeyPem ?? (await createKey());
-  const { key, algorithm } = await signingKeyOf(by?.privateKeyPem ?? privateKeyPem);
+  const { key, algorithm } = signingKeyOf(by?.privateKeyPem ?? privateKeyPem);
   const ofLeaf = [
     new x509.SubjectAlternativeNameExtension([{ type: 'dns', value: name }]),
     new x509.ExtendedKeyUsageExtension(usages.map((usage) => x509.ExtendedKeyUsage[usage])),

@@ -17,7 +17,7 @@ test('an intermediate certificate is found with the root that signed it, whichev
 });
 
 test("an intermediate certificate that names its root's key by another identifier is not accepted", async () => {
-  const { key, algorithm } = await signingKeyOf(root.privateKeyPem);
+  const { key, algorithm } = signingKeyOf(root.privateKeyPem);
   const issuer = new x509.X509Certificate(root.certificatePem);
   const made = await x509.X509CertificateGenerator.create({
     issuer: issuer.subjectName,

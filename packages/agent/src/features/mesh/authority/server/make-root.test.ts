@@ -29,7 +29,7 @@ test('a new root is cross-signed for all trusted roots, but not for those that w
  */
 async function broughtRoot(pathLength: number) {
   const privateKeyPem = await createKey();
-  const { key, algorithm } = await signingKeyOf(privateKeyPem);
+  const { key, algorithm } = signingKeyOf(privateKeyPem);
   const made = await x509.X509CertificateGenerator.create({
     subject: 'CN=brought',
     issuer: 'CN=brought',
