@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type * as api from '@konsul/client/api';
 import { plainPart } from '../../../config/plain-fields.js';
 import { orNull } from '../../../kit/http/or-null.js';
@@ -94,7 +94,7 @@ export function syntheticPolicyView(
   datacenters: readonly string[],
   source: string,
 ): api.AclPolicy {
-  const digest = createHash('sha256').update(rules).digest('hex').slice(0, 32);
+  const digest = hash('sha256', rules).slice(0, 32);
   return {
     ID: digest.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     Name: `synthetic-policy-${digest}`,
@@ -140,7 +140,8 @@ function linkView({ id, name }: AclLink): api.AclLink {
 
 /** A field of `Whole` with a list, or no field if the list is empty. */
 function unlessEmpty<Whole>(field: Partial<Whole>): Partial<Whole> {
-  return Object.values(field).flat().length === 0 ? {} : field;
+  const [list] = Object.values(field) as (readonly unknown[])[];
+  return list?.length === 0 ? {} : field;
 }
 
 function indexesOf({ createIndex, modifyIndex }: AclPolicy | AclRole | AclToken): api.RaftIndexes {
@@ -153,5 +154,5 @@ function timeView(ms: number): string {
 
 /** A hash of the fields that clients can set, so that they can detect changes. */
 function hashOf(settable: readonly unknown[]): string {
-  return createHash('sha256').update(JSON.stringify(settable)).digest('base64');
+  return hash('sha256', JSON.stringify(settable), 'base64');
 }
