@@ -3,11 +3,11 @@ import { writeEndpoint } from '../../../kit/write-endpoint.js';
 import type { AccessRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
-import type { Filtered } from '../../../store/filtered.js';
+import { type Filtered, filterMap } from '../../../store/filtered.js';
 import { Hooks } from '../../../store/hooks.js';
 import { listCodec, messageCodec, text, textsByName } from '../../../store/message.js';
 import { listValue, listValues } from '../../../store/read-table.js';
-import { emptyState, type State } from '../../../store/state.js';
+import { emptyState, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import { aclWrite, anybody, reader, writer } from '../acl/access-rules.js';
 import { HIDDEN } from '../acl/built-in.js';
 import { type AclQuery, queryCodec } from '../acl/endpoints.js';
@@ -28,7 +28,7 @@ import {
   importBindingRule,
   updateBindingRule,
 } from './rule-commands.js';
-import { authMethodTable, bindingRuleTable } from './table.js';
+import { authMethodTable, bindingRuleTable, methodKey } from './table.js';
 import {
   completedMethod,
   completedRule,
@@ -88,7 +88,7 @@ export const bindingRuleGet: ReadEndpoint<AclQuery, readonly BindingRule[]> = {
   read: (state, { id }, watch) => listValue(state, bindingRuleTable, tableKey(id), watch),
 };
 
-/** Lists all binding rules, sorted by id. The request's fields are ignored. */
+/** Lists the binding rules of the auth method `name`, or all of them, sorted by id. Servers of 0.10 list all. */
 export const bindingRuleList: ReadEndpoint<
   AclQuery,
   readonly BindingRule[],
@@ -99,7 +99,12 @@ export const bindingRuleList: ReadEndpoint<
   rule: reader,
   request: queryCodec,
   response: rulesCodec,
-  read: (state, _request, watch) => listValues(state, bindingRuleTable, watch),
+  read(state, { name }, watch) {
+    if (name === '') return listValues(state, bindingRuleTable, watch);
+    const rules = treeOf(state, bindingRuleTable, 'method').entriesWatched(methodKey(name), watch);
+    const index = tablesIndex(state, bindingRuleTable);
+    return { index, value: filterMap(rules, ({ value }) => value) };
+  },
 };
 
 /**

@@ -113,8 +113,9 @@ function ruleRoutes(context: RouteContext): readonly TypedRoute[] {
           const method = request.text('authmethod').toLowerCase();
           return answerRead(context, request, {
             endpoint: bindingRuleList,
-            query: { id: '', name: '' },
+            query: { id: '', name: method },
             answer: (all) => {
+              // A server of 0.10 sends the rules of all methods.
               const wanted = all.filter(
                 ({ authMethod }) => method === '' || authMethod.toLowerCase() === method,
               );
