@@ -4,7 +4,7 @@ import { type ApiResponse, json, text } from '../../../kit/http/api-response.js'
 import { type ReadersOf, record, text as textField } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
-import { policyList } from './endpoints.js';
+import { policyGet } from './endpoints.js';
 import { findTemplate, type PolicyTemplate, policyTemplates } from './rules/templates.js';
 import { previewView, templateView } from './views.js';
 
@@ -67,9 +67,9 @@ async function withTemplate<Body>(
 }
 
 /**
- * Rejects unless the caller may read policies. It finds that out by reading the policies with the
+ * Rejects unless the caller may read policies. It finds that out by looking for a policy with the
  * caller's token. Templates are not secret, but the API requires the same right for them.
  */
 async function demandRead({ requester }: RouteContext, request: ApiRequest): Promise<void> {
-  await requester.read(policyList, { id: '', name: '' }, request.options);
+  await requester.read(policyGet, { id: '', name: '' }, request.options);
 }
