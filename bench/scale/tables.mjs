@@ -137,7 +137,7 @@ export const TABLES = {
         policies: [{ id: idOf(tenthOf(at)), name: '' }],
       },
     ],
-    list: ['ACL.TokenList', ANY_ACL],
+    list: ['ACL.TokenList', { policyId: '', roleId: '', authMethod: '', serviceName: '' }],
     remove: (at) => ['ACL.TokenDelete', { accessorId: idOf(at, 1) }],
   },
   intentions: {

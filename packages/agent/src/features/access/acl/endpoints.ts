@@ -13,6 +13,7 @@ import { policiesOf, rolesOf, tokensOf } from './lookup.js';
 import type { AclLink, AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';
 import { policyTable, roleTable, tokenDefinitionCodec, tokenTable } from './table.js';
 import type { AccessorInput } from './token-commands.js';
+import { type TokenFilter, tokenFilterCodec, tokenMatcher } from './token-filter.js';
 
 /** The request for a policy or role by its id, or by its name if the id is empty. */
 export interface AclQuery {
@@ -118,18 +119,19 @@ export const tokenSelf: ReadEndpoint<SecretInput, readonly AclToken[]> = {
   },
 };
 
-/** Lists all local and global tokens. The request's fields are ignored. */
-export const tokenList: ReadEndpoint<AclQuery, readonly AclToken[], Filtered<AclToken>> = {
+/** Lists all local and global tokens that match the filter. */
+export const tokenList: ReadEndpoint<TokenFilter, readonly AclToken[], Filtered<AclToken>> = {
   name: 'ACL.TokenList',
   kind: 'read',
   rule: tokenReader,
-  request: queryCodec,
+  request: tokenFilterCodec,
   response: tokensCodec,
-  read(state, _request, watch) {
+  read(state, filter, watch) {
+    const isWanted = tokenMatcher(filter);
     const tokens = listValues(state, tokenTable, watch).value;
     const naming = namesOf(state, watch);
     const value = filterMap(tokens, (one) =>
-      isDeletedBootstrap(one) ? filteredOut : naming.token(one),
+      isWanted(one) && !isDeletedBootstrap(one) ? naming.token(one) : filteredOut,
     );
     return { index: tablesIndex(state, tokenTable, roleTable, policyTable), value };
   },
@@ -159,14 +161,7 @@ export function namesOf(
   // wakes few queries.
   listValues(state, policyTable, watch);
   listValues(state, roleTable, watch);
-  const name = (links: readonly AclLink[], kind: LinkKind): readonly AclLink[] =>
-    links.flatMap(({ id }) => {
-      const things = kind === 'policy' ? policiesOf(state) : rolesOf(state);
-      const found = things.byId(id) ?? hiddenTarget(state, kind, id);
-      return found === undefined ? [] : [{ id, name: found.name }];
-    });
-  const policies = (links: readonly AclLink[]): readonly AclLink[] => name(links, 'policy');
-  const roles = (links: readonly AclLink[]): readonly AclLink[] => name(links, 'role');
+  const [policies, roles] = [linkNamer(state, 'policy'), linkNamer(state, 'role')];
   return {
     role: (role) => ({ ...role, policies: policies(role.policies) }),
     token: (token) => ({
@@ -175,6 +170,23 @@ export function namesOf(
       roles: roles(token.roles),
     }),
   };
+}
+
+/** Looks each target up only once, since the tokens of a list share few policies and roles. */
+function linkNamer(
+  state: State,
+  kind: LinkKind,
+): (links: readonly AclLink[]) => readonly AclLink[] {
+  const targets = kind === 'policy' ? policiesOf(state) : rolesOf(state);
+  const named = new Map<string, AclLink>();
+  const withName = ({ id }: AclLink): AclLink | undefined => {
+    if (!named.has(id)) {
+      const found = targets.byId(id) ?? hiddenTarget(state, kind, id);
+      if (found !== undefined) named.set(id, { id, name: found.name });
+    }
+    return named.get(id);
+  };
+  return (links) => links.map(withName).filter((link) => link !== undefined);
 }
 
 /** Makes the first management token. Only the leader can read the reset file that allows another. */

@@ -17,6 +17,7 @@ import type { AclLink, AclPolicy, AclRole, PolicyDefinition, RoleDefinition } fr
 import { notFound, nothingDeleted } from './not-found.js';
 import type { IdInput } from './policy-commands.js';
 import { sendUpdate } from './send-update.js';
+import { isLinked } from './token-filter.js';
 import { policyInListView, policyView, roleView } from './views.js';
 import {
   policyCreate,
@@ -167,11 +168,6 @@ function methodsOf<Definition extends Named, Value extends Definition & Indexed,
       },
     },
   };
-}
-
-/** Whether one of the links points to this id. An empty id matches every list. */
-export function isLinked(links: readonly AclLink[], id: string): boolean {
-  return id === '' || links.some((link) => link.id.toLowerCase() === id.toLowerCase());
 }
 
 /** Reads the body of a request. The error for an invalid body names the kind of object. */

@@ -15,9 +15,10 @@ import { aclBootstrap, tokenGet, tokenList, tokenSelf } from './endpoints.js';
 import { expandedTokenView } from './expanded-view.js';
 import { tokenExpansion } from './expansion.js';
 import { type AclToken, isExpired, type TokenDefinition } from './model.js';
-import { bodyOf, isLinked, readBack } from './named-routes.js';
+import { bodyOf, readBack } from './named-routes.js';
 import { notFound, nothingDeleted } from './not-found.js';
 import { sendUpdate } from './send-update.js';
+import { type TokenFilter, tokenMatcher } from './token-filter.js';
 import { BOOTSTRAP_DESCRIPTION } from './upkeep.js';
 import { tokenView } from './views.js';
 import { tokenCreate, tokenDelete, tokenUpdate } from './write-endpoints.js';
@@ -44,10 +45,13 @@ export function tokenRoutes(context: RouteContext): readonly TypedRoute[] {
       summary: 'Lists tokens.',
       methods: {
         GET: (request) => {
-          const isWanted = tokenFilter(request);
+          const filter = filterOf(request);
+          // Filter the answer, too: a server of 0.10 ignores the filter, and any server matches links
+          // to deleted policies and roles.
+          const isWanted = tokenMatcher(filter);
           return answerRead(context, request, {
             endpoint: tokenList,
-            query: { id: '', name: '' },
+            query: filter,
             answer: (all) => {
               const living = all.filter((one) => !isExpired(one, clock.wallMs()));
               return json(living.filter(isWanted).map(tokenView));
@@ -102,23 +106,17 @@ export function tokenRoutes(context: RouteContext): readonly TypedRoute[] {
   ];
 }
 
-/**
- * Makes a function that says whether a token matches the filter in the query. Throws if the query
- * has more than one filter.
- */
-function tokenFilter(request: ApiRequest): (token: AclToken) => boolean {
-  const [policy, role] = [request.text('policy'), request.text('role')];
-  const method = request.text('authmethod').toLowerCase();
-  const service = request.text('servicename');
-  if ([policy, role, method, service].filter((one) => one !== '').length > 1) {
-    const reason = 'can only filter by one of policy, role, serviceName, or methodName at a time';
-    throw new HttpError(500, reason);
-  }
-  return ({ policies, roles, authMethod, serviceIdentities }) =>
-    isLinked(policies, policy) &&
-    isLinked(roles, role) &&
-    (method === '' || authMethod.toLowerCase() === method) &&
-    (service === '' || serviceIdentities.some(({ serviceName }) => serviceName === service));
+/** The filter in the query. Throws if the query has more than one. */
+function filterOf(request: ApiRequest): TokenFilter {
+  const filter = {
+    policyId: request.text('policy'),
+    roleId: request.text('role'),
+    authMethod: request.text('authmethod'),
+    serviceName: request.text('servicename'),
+  };
+  if (Object.values(filter).filter((one) => one !== '').length <= 1) return filter;
+  const reason = 'can only filter by one of policy, role, serviceName, or methodName at a time';
+  throw new HttpError(500, reason);
 }
 
 async function readToken<Query>(
