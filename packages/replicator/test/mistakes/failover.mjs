@@ -118,4 +118,11 @@ export const mistakes = [
     replacement: '',
     test: 'test/safety/failover.test.ts',
   },
+  {
+    name: 'another datacenter takes the seat of a home that has lost its data',
+    file: 'core/election/election.ts',
+    text: 'home: homeOf(record),',
+    replacement: 'home: record.primary,',
+    test: 'test/safety/home-seat.test.ts',
+  },
 ];

@@ -80,3 +80,11 @@ test('the last seat is kept for a home that has no vote', () => {
   expect(plan(voters, [], withHome, away)).toMatchObject({ type: 'add-learner', id: 'dc8/b' });
   expect(plan([...voters, 'dc7/a'], [], withHome, away)).toBeUndefined();
 });
+
+test('no seat is kept for a home that votes or learns under another leader', () => {
+  const voters = ['dc2/a', 'dc3/a', 'dc4/a', 'dc5/a'];
+  const heard = offers(...voters, 'dc6/a', 'dc7/a');
+  const last = { type: 'add-learner', id: 'dc7/a' };
+  expect(plan([...voters, 'dc6/a'], [], heard, { home: 'dc6' })).toMatchObject(last);
+  expect(plan(voters, ['dc6/a'], heard, { home: 'dc6' })).toMatchObject(last);
+});
