@@ -38,6 +38,17 @@ test('datacenter promote of a primary that waits for others names those without 
   expect(stdout).not.toMatch(/in place of/);
 });
 
+test('datacenter promote of a primary that all members have answered names none of them', async () => {
+  const closed = { ...primary, State: 'closed', Members: ['dc1', 'dc2'], Heard: ['dc1'] };
+  const host = new FakeHost({
+    [`GET ${PATH}`]: closed,
+    [`GET ${PATH}/check?epoch=3&without=silent&action=promote`]: { Refusal: '' },
+  });
+  const { stdout } = await host.run('datacenter', 'promote');
+  expect(stdout).toMatch(/^dc2 is the primary already, but blocks global writes/);
+  expect(stdout).not.toContain('no answer yet');
+});
+
 const lost = federationStatus({
   Datacenter: 'dc3',
   Role: 'secondary',

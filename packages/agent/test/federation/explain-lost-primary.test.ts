@@ -43,6 +43,9 @@ test('no spoke of a lost hub is told to promote itself, or that another one does
         Verdicts: [{ Status: 'critical', Detail: expect.stringContaining('may still work') }],
       });
     }
+    // A mistyped name must not pass for a datacenter that may still work.
+    const { Headline, Verdicts } = await explainAt(dc2, 'dc9');
+    expect(JSON.stringify([Headline, Verdicts])).not.toMatch(/cannot be reached|may still work/);
   }));
 
 test('a spoke does not work if its living hub says so', () =>
