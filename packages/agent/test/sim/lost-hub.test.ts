@@ -11,6 +11,8 @@ const VOTER_COUNT_MAX = 7;
 const RUN_MS_MAX = 3_600_000;
 /** The time until the operator begins. */
 const OUTAGE_MS = 20_000;
+const PREPARED_AREA = 'area { peer_datacenter = "standby" }\n';
+const FAILOVER = 'global_data { automatic_failover = true }\n';
 
 interface Way {
   readonly spokeCount?: number;
@@ -46,8 +48,7 @@ async function createScene(seed: number, way: Way): Promise<LostHubScene> {
   const scene = new LostHubScene(sites, spokes);
   sites.site('hub').hcl = relaying(spokes);
   for (const name of spokes) sites.site(name).hcl = dialling(sites, 'hub');
-  for (const name of way.hasElections ? ['hub', ...spokes] : [])
-    sites.site(name).hcl += 'global_data { automatic_failover = true }\n';
+  for (const name of way.hasElections ? ['hub', ...spokes] : []) sites.site(name).hcl += FAILOVER;
   way.prepare?.(scene);
   return scene;
 }
@@ -132,6 +133,12 @@ function linkStandby({ sites, spokes }: LostHubScene): void {
   for (const name of spokes) sites.site(name).hcl += dialling(sites, 'standby');
 }
 
+function prepareNewName({ sites, spokes }: LostHubScene): void {
+  for (const name of spokes) sites.site(name).hcl += PREPARED_AREA;
+  const areas = spokes.map((name) => dialling(sites, name, 'relay_to = ["*"]'));
+  sites.site('standby').hcl = `primary_datacenter = "east"\n${areas.join('')}`;
+}
+
 describe.each(SEEDS)('seed %i', (seed) => {
   const [restore, list, promote, reconcile] = blocksOf('Rebuild the hub');
 
@@ -214,24 +221,35 @@ describe.each(SEEDS)('seed %i', (seed) => {
 
   test('a hub starts under a new name', async () => {
     const blocks = blocksOf('Start a hub under a new name');
-    const prepared = 'area { peer_datacenter = "standby" }\n';
     await play(seed, {
       successor: 'standby',
-      prepare({ sites, spokes }) {
-        for (const name of spokes) sites.site(name).hcl += prepared;
-        const areas = spokes.map((name) => dialling(sites, name, 'relay_to = ["*"]'));
-        sites.site('standby').hcl = `primary_datacenter = "east"\n${areas.join('')}`;
-      },
+      prepare: prepareNewName,
       async follow(scene) {
         scene.sites.start('standby');
         await scene.typeAll(blocks.slice(0, -1));
         returnAbsent(scene);
         await scene.untilInSync(scene.spokes);
         for (const name of scene.spokes) {
-          scene.sites.site(name).hcl = prepared;
+          scene.sites.site(name).hcl = PREPARED_AREA;
           await scene.type(blocks.at(-1), name);
         }
       },
     });
   });
+
+  test('a hub starts under a new name with automatic failover', () =>
+    play(seed, {
+      spokeCount: 4,
+      hasElections: true,
+      successor: 'standby',
+      prepare(scene) {
+        prepareNewName(scene);
+        scene.sites.site('standby').hcl += FAILOVER;
+      },
+      async follow(scene) {
+        scene.sites.start('standby');
+        await scene.typeAll(blocksOf('A new name with automatic failover'));
+        returnAbsent(scene);
+      },
+    }));
 });
