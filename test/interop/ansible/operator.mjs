@@ -34,6 +34,8 @@ export class Operator {
       PATH: [...programs, process.env.PATH].join(':'),
       LC_ALL: 'C.UTF-8',
       ANSIBLE_HOME: '/run/ansible',
+      // In the home directory, runs would share SSH connections, and so reach each other's machines.
+      ANSIBLE_SSH_CONTROL_PATH_DIR: '/run/ansible/cp',
       ANSIBLE_PRIVATE_KEY_FILE: key,
       ANSIBLE_HOST_KEY_CHECKING: 'false',
       ANSIBLE_SSH_COMMON_ARGS: '-F/dev/null -oUserKnownHostsFile=/dev/null',
