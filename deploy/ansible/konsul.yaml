@@ -23,7 +23,7 @@
     - ansible.builtin.import_tasks: tasks/install.yaml
     - ansible.builtin.import_tasks: tasks/wait-for-servers.yaml
 
-    - name: Save a backup before the datacenter's first upgrade, and check it with the new release
+    - name: Save a backup before the server's upgrade, and check it with the new release
       ansible.builtin.shell: |
         set -e
         {{ with_token }}
@@ -32,7 +32,7 @@
         file=/var/backups/konsul-before-{{ found.version }}-$(date +%s).snap
         konsul snapshot save $file
         konsul snapshot inspect $file
-      when: found.version not in state.Servers.values() | map(attribute='Version')
+      when: found.version not in state.Servers.values() | selectattr('Name', '==', inventory_hostname) | map(attribute='Version')
 
     - name: Hand the leadership to another server
       ansible.builtin.shell: "{{ with_token }} konsul operator raft transfer-leader"
@@ -50,8 +50,26 @@
   vars_files: [vars.yaml]
   tasks:
     # Release 0.10 refuses the blocks, so they come after the upgrade of all servers.
-    - ansible.builtin.import_tasks: tasks/write-areas.yaml
-      when: is_server
+    - when: is_server
+      tags: areas
+      vars:
+        versions: "{{ members.stdout | regex_findall(' alive +server +([^ ]+) ') }}"
+        is_mixed: "{{ versions | reject('==', found.version) | length > 0 }}"
+      block:
+        - name: List the datacenter's servers, also those that --limit leaves out
+          ansible.builtin.shell: "{{ with_token }} konsul members"
+          register: members
+          changed_when: false
+          # A spoke may refuse the token until it is linked.
+          failed_when: false
+
+        - name: Put off the areas
+          ansible.builtin.debug:
+            msg: The areas are written once all servers of {{ konsul_datacenter }} run {{ found.version }}.
+          when: is_mixed
+
+        - ansible.builtin.import_tasks: tasks/write-areas.yaml
+          when: not is_mixed
 
     - name: Reload the agents whose areas or security file have changed
       ansible.builtin.shell: |

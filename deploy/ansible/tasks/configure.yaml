@@ -16,6 +16,7 @@
     group: konsul
     mode: "0640"
     directory_mode: "0750"
+    backup: true
   diff: false
 
 - name: Write the configuration
@@ -49,6 +50,11 @@
   args: { chdir: / }
   register: validation
   changed_when: false
+
+- name: Let a unit start that has failed too often
+  ansible.builtin.shell: if systemctl is-failed konsul; then systemctl reset-failed konsul; fi
+  changed_when: false
+  when: not found.is_running
 
 - name: Start the agent, now and at each boot
   ansible.builtin.systemd_service: { name: konsul, enabled: true, state: started }

@@ -1,4 +1,10 @@
 # Stops the run before it changes an agent, if the inventory or a security file is wrong.
+- name: Refuse --check, which would skip the inspection
+  ansible.builtin.assert:
+    quiet: true
+    that: not ansible_check_mode
+    fail_msg: This playbook does not support --check.
+
 - name: List the servers
   ansible.builtin.set_fact:
     konsul_servers: "{{ lines | from_yaml }}"
@@ -22,6 +28,12 @@
     fail_msg: >-
       konsul_role must be server or client, konsul_package a .deb or an .rpm,
       and {{ konsul_datacenter }} and {{ konsul_hub }} need a server.
+
+- name: Check the address
+  ansible.builtin.assert:
+    quiet: true
+    that: konsul_address | default(ansible_host) is match('[0-9.]+$|.*:')
+    fail_msg: Set konsul_address to the IP address at which other agents reach this machine.
 
 - name: Check that the security file is beside the inventory
   ansible.builtin.assert:
@@ -52,6 +64,7 @@
     flag is_installed [ "$installed" = "$wanted" ]
     flag is_running systemctl is-active konsul
     flag runs_installed [ "/proc/$(systemctl show --value --property=MainPID konsul)/exe" -ef /usr/bin/konsul ]
+    flag has_data sh -c 'ls -A /var/lib/konsul | grep .'
     flag has_libatomic sh -c 'ldconfig -p | grep libatomic.so.1'
     echo "security_sum: '$(sha256sum {{ security_path }} /etc/konsul/konsul-*.json | head -c 64)'"
   register: inspection
@@ -64,8 +77,11 @@
 - name: Check that the machine has no other security file
   ansible.builtin.assert:
     quiet: true
-    that: found.security_sum in ['', lookup('file', security_source, rstrip=false) | hash('sha256')]
+    # An agent that has run without a file in /etc/konsul may have its keys elsewhere.
+    that: >-
+      found.security_sum == lookup('file', security_source, rstrip=false) | hash('sha256')
+      or (found.security_sum == '' and not found.has_data)
     fail_msg: >-
-      This machine has a security file in /etc/konsul that differs from {{ security_source }}.
+      This machine has run without {{ security_path }}, or has a security file that differs from {{ security_source }}.
       If yours is the right one, run again with: -e konsul_replace_security_files=true
   when: not konsul_replace_security_files | default(false) | bool

@@ -3,6 +3,12 @@
   ansible.builtin.set_fact:
     is_due: "{{ found.is_running and not (found.is_installed and found.runs_installed and validation.stdout == '') }}"
 
+# A server that has not come back in an earlier run must stop this one, too.
+- ansible.builtin.import_tasks: wait-until-ready.yaml
+  when:
+    - is_server and not is_due
+    - ansible_play_hosts | map('extract', hostvars, 'is_due') is any
+
 - when: is_server and is_due
   block:
     - ansible.builtin.import_tasks: wait-for-servers.yaml

@@ -13,6 +13,9 @@ export async function checkInstallation(operator, deb, isFull) {
   await step('a new spoke joins, and restarts nobody', () => addSpoke(operator));
   await step('another security file stops the run', () => refuseOtherFile(operator));
   if (isFull) {
+    await step('an agent whose security file is elsewhere stops the run', () =>
+      refuseMovedFile(operator),
+    );
     await step('a further run changes nothing', () => repeat(operator));
     await step('a renewed CA is installed on request', () => renew(operator));
     await step('an emptied hub reports its loss, and is restored', () => emptyHub(operator));
@@ -83,6 +86,13 @@ async function refuseOtherFile(operator) {
   await operator.assertRefused(/\[west-web\].*differs from/);
   assert.equal(operator.machines['west-web'].read(`/etc/konsul/${name}`), own);
   fs.writeFileSync(`${operator.directory}/${name}`, own);
+}
+
+async function refuseMovedFile(operator) {
+  const machine = operator.machines['west-web'];
+  await machine.type('mv /etc/konsul/konsul-west-client.json /etc/konsul/own.json');
+  await operator.assertRefused(/\[west-web\].*has run without/);
+  await machine.type('mv /etc/konsul/own.json /etc/konsul/konsul-west-client.json');
 }
 
 async function repeat(operator) {
