@@ -1,11 +1,46 @@
 import { silentLogger } from '@konsul/runtime';
 import { World } from '@konsul/simulation';
 import { expect } from 'vitest';
-import type { GroupReplicator, GroupReplicatorOptions, ReplicatorServer } from '../../src/index.js';
+import type {
+  GroupReplicator,
+  GroupReplicatorOptions,
+  ReplicatorGroup,
+  ReplicatorServer,
+} from '../../src/index.js';
 import { createGroupReplicator, ReplicatedStore } from '../../src/index.js';
 
 /** A group of one server, whose leadership and reads the test controls. */
-function loneGroup() {
+interface LoneGroup extends ReplicatorGroup {
+  hasQuorum: boolean;
+  hasReturned: boolean;
+  isFromBackup: boolean;
+  elect(): void;
+  depose(): void;
+}
+
+interface Site {
+  readonly store: ReplicatedStore;
+  readonly group: LoneGroup;
+  readonly replicator: GroupReplicator;
+  read(): string;
+}
+
+interface Federation {
+  readonly world: World;
+  /** A test may replace `write`, which gets each call of a write. */
+  readonly network: { write(send: () => Promise<unknown>): Promise<unknown> };
+  readonly cut: Set<string>;
+  readonly lostMethods: Set<string>;
+  start(
+    datacenter: string,
+    backup?: unknown,
+    options?: { isRestored?: boolean; isFromBackup?: boolean; hasQuorum?: boolean },
+  ): Site;
+  until(isMet: () => boolean): Promise<void>;
+  serverOf(origin: string): ReplicatorServer;
+}
+
+function loneGroup(): LoneGroup {
   let task: ((signal: AbortSignal) => unknown) | undefined;
   let term = new AbortController();
   const group = {
@@ -38,13 +73,12 @@ function loneGroup() {
   return group;
 }
 
-export function federation(common: Partial<GroupReplicatorOptions> = {}) {
+export function federation(common: Partial<GroupReplicatorOptions> = {}): Federation {
   const world = new World({ seed: 1, defaults: '0.10' });
   const replicators = new Map<string, GroupReplicator>();
   const cut = new Set<string>();
   const lostMethods = new Set<string>();
-  /** A test may replace `write`, which gets each call of a write, with its datacenter. */
-  const network = { write: (send: () => Promise<unknown>, _to: string) => send() };
+  const network = { write: (send: () => Promise<unknown>) => send() };
   const serverOf = (origin: string): ReplicatorServer => ({
     areas: new Map(['eu', 'us'].map((name) => [name, undefined])),
     async call(to, method, request) {
@@ -52,7 +86,7 @@ export function federation(common: Partial<GroupReplicatorOptions> = {}) {
       if (handler === undefined || (to !== origin && cut.size > 0)) throw new Error('unreachable');
       if (lostMethods.has(method.name)) throw new Error('lost');
       const send = async () => await handler({ origin } as never, method.encodeRequest(request));
-      const answer = await (method.name === 'replicate-write' ? network.write(send, to) : send());
+      const answer = await (method.name === 'replicate-write' ? network.write(send) : send());
       return await method.decodeAnswer(answer as Uint8Array);
     },
   });
@@ -90,7 +124,9 @@ export function federation(common: Partial<GroupReplicatorOptions> = {}) {
   return { world, network, cut, lostMethods, start, until, serverOf };
 }
 
-export async function twoDatacenters(common?: Partial<GroupReplicatorOptions>) {
+export async function twoDatacenters(
+  common?: Partial<GroupReplicatorOptions>,
+): Promise<Federation & { eu: Site; us: Site; set(byte: number): Promise<void> }> {
   const all = federation(common);
   const [eu, us] = [all.start('eu'), all.start('us')];
   await all.until(() => eu.read() === '' && us.read() === '');
