@@ -74,9 +74,9 @@ test.each(SEEDS)(
         }),
       );
       // Each kill comes right after the leader has applied an increment, and so before its answer arrives.
-      let appliedCount = 0;
-      sites.get(doomed)?.watch(() => void (appliedCount += 1));
-      await until(() => appliedCount > (seed * KILL_COUNT + 3 * kill) % 12);
+      const changes: unknown[] = [];
+      sites.get(doomed)?.watch((keys) => changes.push(keys));
+      await until(() => changes.length > (seed * KILL_COUNT + 3 * kill) % 12);
       world.crash(doomed);
       sites.delete(doomed);
       await world.complete(counting, 120_000);
