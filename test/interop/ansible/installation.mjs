@@ -113,7 +113,7 @@ async function renew(operator) {
 
 /** A hub that started without its blocks would begin a second federation. */
 async function emptyHub(operator) {
-  await operator.typeAt('hub-1', 'konsul backup save hub.tgz');
+  await operator.typeAt('hub-1', 'konsul snapshot save hub.tgz');
   const names = ['hub-1', 'hub-2', 'hub-3', 'hub-web'];
   const purge = 'apt-get -y purge konsul; rm -r /etc/konsul /etc/konsul.d /var/lib/konsul';
   await Promise.all(names.map((name) => operator.machines[name].type(purge)));
