@@ -220,6 +220,25 @@ describe('a long call whose server falls silent', () => {
     expect(await datacenter.call(true)).toEqual({ outcome: 's2', tookMs: 0 });
   });
 
+  test.each(['refuses', 'fails'] as const)(
+    'reaches a server that at first %s, as in an election',
+    async (manner) => {
+      const datacenter = freezing();
+      const { clock, manners } = datacenter;
+      clock.schedule(5000, () => manners.set('s2', manner));
+      clock.schedule(12_000, () => manners.set('s2', 'answers'));
+      expect((await datacenter.call(true)).outcome).toBe('s2');
+    },
+  );
+
+  test('waits for that server while no other one takes it', async () => {
+    const datacenter = freezing();
+    datacenter.clock.schedule(5000, () => datacenter.manners.set('s2', 'refuses'));
+    expect(await datacenter.call(true)).toEqual({ outcome: 's1', tookMs: 30_000 });
+    expect(datacenter.called.filter((name) => name === 's1')).toHaveLength(1);
+    expect(datacenter.called.length).toBeLessThan(15);
+  });
+
   test('stays at its server if it must not run twice', async () => {
     const datacenter = freezing();
     await datacenter.call(false);

@@ -59,6 +59,8 @@ interface OpenAttempt {
   progressAtMs: number;
   /** The server has refused the call, and the router looks for one that serves. */
   isRefused: boolean;
+  /** The server has fallen silent while the call waited there, which ends the pings for this call. */
+  isSilent: boolean;
   cancelTimer: Cancel;
 }
 
@@ -122,6 +124,21 @@ class RoutedCall<Answer> {
       if (this.#returnToRefuser()) return;
       this.#lastError ??= error;
       if (this.#open.size === 0) this.#end(() => this.#settle.reject(this.#lastError));
+      else this.#watchSilentServersAgain();
+    }
+  }
+
+  /**
+   * A call that is left with silent servers only may never get an answer, and those that failed it
+   * may have been in an election. So it tries them again if the next ping stays unanswered, too.
+   */
+  #watchSilentServersAgain(): void {
+    if (!this.#open.values().every(({ isSilent }) => isSilent)) return;
+    this.#tried.clear();
+    for (const attempt of this.#open) {
+      this.#tried.add(this.#placeOf(attempt.route.server));
+      attempt.isSilent = false;
+      this.#watch(attempt, this.#options.clock.nowMs());
     }
   }
 
@@ -157,6 +174,7 @@ class RoutedCall<Answer> {
       isSent: false,
       progressAtMs: Number.NEGATIVE_INFINITY,
       isRefused: false,
+      isSilent: false,
       cancelTimer: () => undefined,
     };
     const onSent = (): void => {
@@ -254,7 +272,9 @@ class RoutedCall<Answer> {
       { router, clock, route, place: this.#placeOf(route.server) },
       {
         onSilent: () => {
-          if (!this.#waitsForTransfer(attempt)) this.#tryNext();
+          if (this.#waitsForTransfer(attempt)) return;
+          attempt.isSilent = true;
+          this.#tryNext();
         },
         onOtherServing: (other) => this.#move(attempt, other),
       },
