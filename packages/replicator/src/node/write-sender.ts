@@ -86,7 +86,8 @@ export class WriteSender {
       ];
       if ((await this.#send(operations, untilMs)).type === 'written') return text;
     } while (this.#clock.nowMs() < untilMs);
-    throw refused(`others have changed ${JSON.stringify(key)} first for 10 s`, 'conflict');
+    const causes = "others write it too often, or this server's copy lags";
+    throw refused(`${JSON.stringify(key)} was outdated here for 10 s: ${causes}`, 'conflict');
   }
 
   /** Resolves once this server's copy holds the write, or the writes that it conflicts with. */
