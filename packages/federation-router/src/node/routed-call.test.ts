@@ -231,12 +231,62 @@ describe('a long call whose server falls silent', () => {
     },
   );
 
-  test('waits for that server while no other one takes it', async () => {
-    const datacenter = freezing();
-    datacenter.clock.schedule(5000, () => datacenter.manners.set('s2', 'refuses'));
-    expect(await datacenter.call(true)).toEqual({ outcome: 's1', tookMs: 30_000 });
-    expect(datacenter.called.filter((name) => name === 's1')).toHaveLength(1);
-    expect(datacenter.called.length).toBeLessThan(15);
+  /** Starts a call that s1 holds. That server falls silent after 5 s. */
+  function waitingAtSilentServer(...others: readonly Manner[]) {
+    const datacenter = new Datacenter('thinks', ...others);
+    const { router, clock, manners } = datacenter;
+    clock.schedule(5050, () => manners.set('s1', 'is silent'));
+    const seen = { sends: [] as string[], failovers: 0, attempts: [] as Attempt[] };
+    void callDatacenter({
+      router,
+      clock,
+      datacenter: 'dc2',
+      isRepeatable: true,
+      judge: () => 'may-have-run',
+      onFailover: () => seen.failovers++,
+      send: ({ name }, attempt) => {
+        seen.sends.push(`${name} at ${Math.floor(clock.nowMs() / 1000)} s`);
+        seen.attempts.push(attempt);
+        const isFailing = manners.get(name) === 'fails';
+        return isFailing ? Promise.reject(new Error('no leader')) : new Promise(() => undefined);
+      },
+    });
+    const runUntil = async (untilMs: number, each = () => {}) => {
+      while (clock.nowMs() < untilMs) {
+        each();
+        await datacenter.pass(100);
+      }
+    };
+    return { seen, runUntil };
+  }
+
+  test('tries the others at growing intervals, and its own server only once', async () => {
+    const { seen, runUntil } = waitingAtSilentServer('fails');
+    await runUntil(60_000);
+    const retries = [7, 8, 10, 14, 22, 38, 54].map((second) => `s2 at ${second} s`);
+    expect(seen.sends).toEqual(['s1 at 0 s', ...retries]);
+  });
+
+  test('tries no further server while another one holds it', async () => {
+    const { seen, runUntil } = waitingAtSilentServer('fails', 'thinks', 'thinks');
+    await runUntil(60_000);
+    expect(seen.sends).toEqual(['s1 at 0 s', 's2 at 7 s', 's3 at 7 s']);
+  });
+
+  test('is not sent again while its answer arrives, nor cancelled if that stalls', async () => {
+    const { seen, runUntil } = waitingAtSilentServer('fails');
+    await runUntil(7500);
+    await runUntil(20_000, () => seen.attempts[0]?.onProgress?.());
+    expect(seen.sends).toEqual(['s1 at 0 s', 's2 at 7 s']);
+    await runUntil(40_000);
+    expect(seen.sends.length).toBeGreaterThan(2);
+    expect(seen.attempts[0]?.signal.aborted).toBe(false);
+  });
+
+  test('reports the loss of the only server once', async () => {
+    const { seen, runUntil } = waitingAtSilentServer();
+    await runUntil(60_000);
+    expect(seen).toMatchObject({ sends: ['s1 at 0 s'], failovers: 1 });
   });
 
   test('stays at its server if it must not run twice', async () => {

@@ -11,7 +11,7 @@ import {
   whenOverdue,
 } from './server-watch.js';
 
-/** One call is tried on at most this many servers. */
+/** One round of a call's attempts goes to at most this many servers. */
 const ATTEMPT_COUNT_MAX = 3;
 /**
  * If the first server has not answered after this time, it is pinged. If the ping stays unanswered
@@ -27,6 +27,8 @@ const NEXT_PACE_MS = 300;
 const TIMEOUT_MS = 3000;
 /** Progress proves for this long that the server is alive. */
 const STALL_MS = 1000;
+/** The pause between the rounds of a call that waits at a silent server doubles up to this. */
+const RETRY_MS_MAX = 16_000;
 
 /**
  * Calls a datacenter, and fails over to another server when one fails. A server that does not
@@ -59,7 +61,7 @@ interface OpenAttempt {
   progressAtMs: number;
   /** The server has refused the call, and the router looks for one that serves. */
   isRefused: boolean;
-  /** The server has fallen silent while the call waited there, which ends the pings for this call. */
+  /** The server has fallen silent while the call waited there. */
   isSilent: boolean;
   cancelTimer: Cancel;
 }
@@ -90,6 +92,7 @@ class RoutedCall<Answer> {
   /** A server that has refused the call. It gets the call again if no other server takes it. */
   #refuser: Route | undefined;
   #lastError: unknown;
+  #retryMs = FIRST_PACE_MS;
   #isSettled = false;
 
   constructor(options: RoutedCallOptions<Answer>, settle: Settle<Answer>) {
@@ -109,9 +112,13 @@ class RoutedCall<Answer> {
    * attempt does.
    */
   #tryNext(): void {
-    const { router, datacenter, canTake = () => true } = this.#options;
     if (this.#isSettled) return;
     if (this.#tried.size > 0) this.#options.onFailover?.();
+    this.#sendToUntried();
+  }
+
+  #sendToUntried(): void {
+    const { router, datacenter, canTake = () => true } = this.#options;
     try {
       const isTried = (server: RouterServer): boolean =>
         this.#tried.size >= ATTEMPT_COUNT_MAX ||
@@ -123,23 +130,27 @@ class RoutedCall<Answer> {
     } catch (error) {
       if (this.#returnToRefuser()) return;
       this.#lastError ??= error;
-      if (this.#open.size === 0) this.#end(() => this.#settle.reject(this.#lastError));
-      else this.#watchSilentServersAgain();
+      const [oldest] = this.#open;
+      if (oldest === undefined) this.#end(() => this.#settle.reject(this.#lastError));
+      else if (this.#open.values().every(({ isSilent }) => isSilent)) this.#retryLater(oldest);
     }
   }
 
   /**
-   * A call that is left with silent servers only may never get an answer, and those that failed it
-   * may have been in an election. So it tries them again if the next ping stays unanswered, too.
+   * A call that is left with silent servers may never get an answer, and the others may only have
+   * been in an election. So it tries those again, unless an answer has begun to arrive.
    */
-  #watchSilentServersAgain(): void {
-    if (!this.#open.values().every(({ isSilent }) => isSilent)) return;
-    this.#tried.clear();
-    for (const attempt of this.#open) {
-      this.#tried.add(this.#placeOf(attempt.route.server));
-      attempt.isSilent = false;
-      this.#watch(attempt, this.#options.clock.nowMs());
-    }
+  #retryLater(silent: OpenAttempt): void {
+    silent.cancelTimer();
+    this.#after(silent, this.#retryMs, () => {
+      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+      const sinceMs = this.#options.clock.nowMs() - STALL_MS;
+      if (this.#open.values().some(({ progressAtMs }) => progressAtMs > sinceMs))
+        return this.#retryLater(silent);
+      this.#tried.clear();
+      for (const { route } of this.#open) this.#tried.add(this.#placeOf(route.server));
+      this.#sendToUntried();
+    });
   }
 
   /** @returns false if no server has refused the call. */
