@@ -1,6 +1,7 @@
 import { type Rng, randomBetween, seededRng } from '@konsul/runtime/core';
 import { describe, expect, test } from 'vitest';
 import { type LeaderDelay, LeaderDelayMeter } from './leader-delay.js';
+import { ListCheck } from './list-check.js';
 import { RouterCore } from './router-core.js';
 import type { RouterEffect, RouterInput } from './router-messages.js';
 import { type ServingState, servingStateOf } from './serving.js';
@@ -226,6 +227,26 @@ test('a periodic check leaves a server that cannot serve only for one that serve
   expect(runWhileOthersAre('uncertain')).toEqual([]);
   expect(runWhileOthersAre('serving')).toHaveLength(count);
   expect(fleet.countAt('far')).toBe(0);
+});
+
+test.each<[ServingState[], number, number | undefined]>([
+  [['uncertain', 'not-serving', 'uncertain'], 3, undefined],
+  [['uncertain', 'not-serving', 'serving'], 3, 2],
+  [['not-serving', 'uncertain', 'serving'], 3, 2],
+  [['serving', 'not-serving', 'serving'], 1, 0],
+])('a periodic check of %j sends %i pings, and chooses %s', (states, pingCount, position) => {
+  const servers = states.map((_, port) => ({
+    name: `s${port}`,
+    datacenter: 'dc1',
+    endpoint: { host: '10.0.0.1', port },
+  }));
+  const check = new ListCheck(servers, true);
+  const pinged = states.filter((serving) => {
+    if (check.candidate === undefined) return false;
+    check.note({ serving }, serving === 'not-serving', 0);
+    return true;
+  });
+  expect([pinged.length, check.chosen()]).toEqual([pingCount, position]);
 });
 
 test('callers that begin their early checks together repeat them at different times', () => {

@@ -30,7 +30,8 @@ export class ListCheck {
   ping: { readonly id: number; readonly sentAtMs: number } | undefined;
   readonly #answers: Answer[] = [];
   #position = 0;
-  #isCurrentNotServing = false;
+  /** False if the present server has not answered; undefined until its ping has ended. */
+  #currentState: ServingReport['serving'] | false | undefined;
 
   constructor(candidates: readonly RouterServer[], isPeriodic: boolean) {
     this.candidates = candidates;
@@ -53,21 +54,19 @@ export class ListCheck {
       const roundTripMs = nowMs - (this.ping?.sentAtMs ?? nowMs);
       this.#answers.push({ position, isCurrent, roundTripMs, ...report });
     }
-    if (isCurrent && report !== false) this.#isCurrentNotServing = report.serving === 'not-serving';
-    const [first] = this.#answers;
+    if (isCurrent) this.#currentState = report && report.serving;
+    const [first] = this.#eligible();
+    const dependsOnCurrent = first?.serving === 'uncertain' && this.#currentState === undefined;
     // An early check leaves a failing server to the search, which moves nobody in an election.
     const goesOn = this.isPeriodic
-      ? first === undefined || isSlow(first)
+      ? first === undefined || isSlow(first) || dependsOnCurrent
       : isFar(first?.leaderDelay);
     if (!goesOn) this.#position = this.candidates.length;
   }
 
   /** The position of the candidate that takes the first place; undefined if the list stays as it is. */
   chosen(): number | undefined {
-    // In an election, one server gives up a moment before the others.
-    const answers = this.#isCurrentNotServing
-      ? this.#answers.filter(({ serving }) => serving === 'serving')
-      : this.#answers;
+    const answers = this.#eligible();
     const good = answers.filter((one) => !answers.some((other) => this.#isFaster(other, one)));
     const [first] = good;
     const current = good.find(({ isCurrent }) => isCurrent);
@@ -76,6 +75,12 @@ export class ListCheck {
     // Slow links between the servers distort the estimated distances by which candidates are ordered.
     const isNearer = 2 * first.roundTripMs + NEARER_MS <= current.roundTripMs;
     return isSlow(current) && !isNearer ? current.position : first.position;
+  }
+
+  /** In an election, one server gives up a moment before the others. It is left only for one that serves. */
+  #eligible(): readonly Answer[] {
+    if (this.#currentState !== 'not-serving') return this.#answers;
+    return this.#answers.filter(({ serving }) => serving === 'serving');
   }
 
   /** The round trips count, since a caller next to a far server gains nothing by leaving it. */
