@@ -49,6 +49,14 @@ test.each([
   expect(names).toEqual(wanted);
 });
 
+test('a member that joins nobody gets new events once the gossip of old ones has ended', async () => {
+  const { send, names } = await restartDuringGossip();
+  for (let second = 1; second < 5; second += 1) await send('early');
+  const later = Array.from({ length: 60 }, (_, index) => `event ${index}`);
+  for (const name of later) await send(name);
+  expect(names.filter((name) => name !== 'early')).toEqual(later);
+});
+
 test('a member that replays old events gets them before any join', async () => {
   const { names } = await restartDuringGossip({ replaysOldEvents: true });
   expect(names).toEqual(['old']);

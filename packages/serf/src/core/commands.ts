@@ -15,6 +15,9 @@ import type { QueryId, SerfCommand } from './input.js';
 import type { SnapshotLog } from './snapshot-log.js';
 import type { RecoveredState } from './snapshot-replay.js';
 
+/** The gossip of an event ends within this many rounds, so what arrives later is newer than the start. */
+const GOSSIP_ROUND_COUNT = 25;
+
 /**
  * The only internal query that a host may send. Members only acknowledge it, which shows which of
  * them our messages reach.
@@ -107,7 +110,9 @@ export class Commands {
     if (this.#context.state !== 'new') return;
     this.#context.state = 'running';
     // A pool still gossips to a restarted member, and only the pool's state tells which events are old.
-    if (this.#context.options.replaysOldEvents !== true) this.#parts.userEvents.hold();
+    const { options, config, nowMs } = this.#context;
+    if (options.replaysOldEvents !== true)
+      this.#parts.userEvents.hold(nowMs + GOSSIP_ROUND_COUNT * config.swim.gossipIntervalMs);
     if (recovered !== undefined) this.#recover(recovered);
     const meta = this.#context.codec.encodeTags(tags);
     this.#context.stepSwim({ type: 'start', address, port, meta });

@@ -24,8 +24,9 @@ export class UserEvents {
   readonly #context: SerfContext;
   readonly #pipeline: EventPipeline;
   readonly #waiting: UserEventCommand[] = [];
-  /** Events whose delivery is put off; undefined while events are delivered at once. */
-  #held: UserEventMessage[] | undefined;
+  /** Events whose delivery is put off. */
+  #held: UserEventMessage[] = [];
+  #holdsUntilMs = Number.NEGATIVE_INFINITY;
   #lastSentAtMs = Number.NEGATIVE_INFINITY;
   #reportedMissedCount = 0;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
@@ -112,22 +113,23 @@ export class UserEvents {
    */
   apply(message: UserEventMessage): boolean {
     if (!this.#admit(message)) return false;
-    const held = this.#held;
-    if (held !== undefined && held.length < this.#context.config.eventBufferCount)
-      held.push(message);
+    const { nowMs, config } = this.#context;
+    if (nowMs < this.#holdsUntilMs && this.#held.length < config.eventBufferCount)
+      this.#held.push(message);
     else this.#deliver(message);
     return true;
   }
 
-  /** Puts off the delivery of other members' events until `release`. They are still gossiped. */
-  hold(): void {
-    this.#held ??= [];
+  /** Other members' events that arrive before `untilMs` wait for `release`. They are still gossiped. */
+  hold(untilMs = Number.POSITIVE_INFINITY): void {
+    this.#holdsUntilMs = untilMs;
   }
 
   /** Delivers the held events, except for the old ones. */
   release(isOld?: (message: UserEventMessage) => boolean): void {
-    const held = this.#held ?? [];
-    this.#held = undefined;
+    const held = this.#held;
+    this.#held = [];
+    this.#holdsUntilMs = Number.NEGATIVE_INFINITY;
     for (const message of held) if (isOld?.(message) !== true) this.#deliver(message);
   }
 
