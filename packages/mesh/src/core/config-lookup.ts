@@ -55,7 +55,7 @@ export function upstreamDefaultsOf(
 ): readonly UpstreamDefaults[] {
   const config = ofCaller?.UpstreamConfig;
   const override = itemsOf(config?.Overrides).find(
-    ({ Name }) => textOf(Name ?? '').toLowerCase() === upstream.toLowerCase(),
+    ({ Name }) => typeof Name === 'string' && Name.toLowerCase() === upstream.toLowerCase(),
   );
   return [override ?? {}, config?.Defaults ?? {}];
 }

@@ -20,5 +20,5 @@ export function firstGatewayMode(
   ...parts: readonly (WithGatewayMode | null | undefined)[]
 ): GatewayMode | undefined {
   const named = parts.map((part) => part?.MeshGateway?.Mode).find(Boolean) ?? '';
-  return MODES.find((mode) => mode === String(named).toLowerCase());
+  return MODES.find((mode) => typeof named === 'string' && mode === named.toLowerCase());
 }

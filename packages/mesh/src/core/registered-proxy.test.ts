@@ -43,9 +43,10 @@ test('an override of the wrong form leaves the gateway mode to the others', () =
   const own = { Name: 'DB', MeshGateway: { Mode: 'none' } };
   const modeWith = (Overrides: unknown) =>
     defaultGatewayMode('db', { UpstreamConfig: { Overrides } } as never, undefined);
-  for (const odd of [null, { Name: [7] }, { Name: 5 }, { Name: { toString: 1 } }])
+  for (const odd of [null, { Name: [7] }, { Name: ['db'] }, { Name: 5 }, { Name: { toString: 1 } }])
     expect(modeWith([odd, own])).toBe('none');
   expect(modeWith(own)).toBe('');
+  expect(modeWith([{ Name: 'db', MeshGateway: { Mode: { toString: 1 } } }])).toBe('');
 });
 
 test('an upstream of a peer, or one for transparent mode, is named and leaves the others open', () => {
