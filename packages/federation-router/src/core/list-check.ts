@@ -54,7 +54,7 @@ export class ListCheck {
       const roundTripMs = nowMs - (this.ping?.sentAtMs ?? nowMs);
       this.#answers.push({ position, isCurrent, roundTripMs, ...report });
     }
-    if (isCurrent) this.#currentState = report && report.serving;
+    if (isCurrent) this.#currentState = report === false ? false : report.serving;
     const [first] = this.#eligible();
     const dependsOnCurrent = first?.serving === 'uncertain' && this.#currentState === undefined;
     // An early check leaves a failing server to the search, which moves nobody in an election.
