@@ -88,8 +88,11 @@ describe.each(SEEDS)('R72, seed %i: timeouts', (seed) => {
 
   it('double after failed elections, when only the network is slow', () => {
     const rig = start(seed, { delayMinMs: 300, delayMaxMs: 350 });
-    rig.pass(20_000);
+    const firstTerm = rig.term();
+    // Each voter may lead once and give way, which takes a timeout of up to 10 s and an election.
+    rig.pass(3 * 12_000);
     const term = rig.term();
+    expect(term).toBeLessThanOrEqual(firstTerm + 3);
     rig.pass(MINUTE_MS);
     expect(rig.leader().core.status().term).toBe(term);
   });
@@ -276,7 +279,9 @@ describe.each(SEEDS)('R73, seed %i', (seed) => {
         rig.group.perform({ type: 'cut', pairs: ['>', `${rig.leader().id}>${healthy!.id}`] }, 500);
       rig.write(1, 10);
       rig.freeze(MINUTE_MS);
-      expect(rig.election()).toBeLessThan(FAILOVER_MS + 100);
+      // The slow one has heard the leader later, so it may still ignore the healthy one's first pre-vote.
+      const ignoredMs = length === 'longer than' ? 250 : 100;
+      expect(rig.election()).toBeLessThan(FAILOVER_MS + ignoredMs);
     },
   );
 
