@@ -23,7 +23,7 @@ export const mistakes = [
     file: `${FOLDER}instance-timers.ts`,
     text: 'Math.min(outageMs, heardMs + HOLD_MS)',
     replacement: 'outageMs',
-    test: MODEL,
+    test: CORE,
   },
   {
     name: 'timers do not restart after an outage',
