@@ -18,6 +18,6 @@ runs:
       shell: bash
     - run: |
         sudo apt-get -qq update
-        sudo apt-get -qq -y install --no-install-recommends bind9-dnsutils containernetworking-plugins \
-          debian-archive-keyring iproute2 iptables nftables strace zsh
+        sudo apt-get -qq -y install --no-install-recommends bind9-dnsutils binutils containernetworking-plugins \
+          curl debian-archive-keyring iproute2 iptables libatomic1 nftables procps strace zsh
       shell: bash
