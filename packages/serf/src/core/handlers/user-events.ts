@@ -121,7 +121,7 @@ export class UserEvents {
   }
 
   /** Other members' events that arrive before `untilMs` wait for `release`. They are still gossiped. */
-  hold(untilMs = Number.POSITIVE_INFINITY): void {
+  hold(untilMs: number = Number.POSITIVE_INFINITY): void {
     this.#holdsUntilMs = untilMs;
   }
 
