@@ -77,7 +77,7 @@ export const mistakes = [
     text: 'Math.max(newestPair, treeOf(state, tombstoneTable).newestIndex(prefix))',
     replacement: 'newestPair',
     workloads: ['watches'],
-    breaks: 'no index falls',
+    breaks: 'no blocking query misses a change',
   },
   {
     name: 'any session can release a lock',
