@@ -56,6 +56,9 @@ describe.each([1, 2])('a leader with long timeouts, seed %i', (seed) => {
   test('does not claim to lead in the first turn after a pause', async () => {
     const { sim, leader, group } = await withPatientLeader(seed);
     const { clock } = leader.node;
+    // A successor's messages would tell the leader before its own clock does.
+    for (const { name } of sim.followers()) sim.world.pause(name);
+    await sim.sleep(20);
     const status = new Promise((tell) => clock.schedule(clock.nowMs(), () => tell(group.status())));
     sim.world.pause(leader.name);
     await sim.sleep(3_000);
