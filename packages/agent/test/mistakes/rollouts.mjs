@@ -13,4 +13,11 @@ export const mistakes = [
     replacement: '',
     test: 'test/safety/rollouts.test.ts',
   },
+  {
+    name: 'a datacenter that is cut off keeps the new values',
+    file: 'features/governance/rollouts/watchdog-core.ts',
+    text: 'nowMs - lagMs',
+    replacement: 'nowMs',
+    test: 'src/features/governance/rollouts/watchdog-core.test.ts',
+  },
 ];
