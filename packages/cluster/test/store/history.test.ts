@@ -62,6 +62,13 @@ test('restoreFrom beside a store that answers never says that it has not answere
   await sim.untilReady(['n2']);
 });
 
+// With this seed, only the copy's answer holds the restore back.
+test('no restore begins while a copy hears its leader', async () => {
+  const { sim, groupIds } = await restoreBehindPartition(3, 1);
+  await sim.sleep(15_000);
+  expect(groupIds()).toEqual([undefined, undefined, undefined]);
+});
+
 test.each(SEEDS)(
   'a restore names the copy for which it waits, and begins once the old voters stop (seed %i)',
   async (seed) => {
