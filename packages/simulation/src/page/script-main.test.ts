@@ -50,6 +50,10 @@ function openPage(world: World = runWithCrashes()) {
     find,
     rows: () => [...document.querySelectorAll('.row')].map(textOf),
     focus: () => textOf(find('.row.focus')),
+    scrollTo(top: number): void {
+      find('#events').scrollTop = top;
+      find('#events').dispatchEvent(new window.Event('scroll'));
+    },
     search(text: string): void {
       find('#search').value = text;
       find('#search').dispatchEvent(new window.Event('input', { bubbles: true }));
@@ -70,6 +74,21 @@ test('the page opens at the failure, and its buttons step through the faults', (
   expect(find('#previous').disabled).toBe(true);
   expect(after('#next')).toMatch(/^20\.000 b /);
   expect(after('#jump')).toMatch(/failure: no answer/);
+});
+
+test("the browser's late report of a jump replaces no row, and scrolling draws the new ones", () => {
+  const world = runWithCrashes();
+  for (let count = 0; count < 100; count += 1) world.note('a', `line ${count}`);
+  const { find, rows, scrollTo } = openPage(world);
+  const row = find('.row.focus');
+  const top = find('#events').scrollTop;
+  scrollTo(top);
+  expect(row.isConnected).toBe(true);
+  const atEnd = rows();
+  scrollTo(0);
+  expect(rows()).toContain('10.000 a <b>a</b> is ready');
+  scrollTo(top);
+  expect(rows()).toEqual(atEnd);
 });
 
 test('filters hide events, but never the failure', () => {

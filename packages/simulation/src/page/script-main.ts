@@ -38,11 +38,13 @@ export function showPage(window: PageWindow, painter: Painter): void {
   let anchorRow = data.focusRow;
   let { focusRow } = data;
   let anchorTop = 0;
+  let drawnTop = 0;
   const faultRows: Partial<Record<'previous' | 'next', number | undefined>> = {};
   const draw = (): void => {
     const view = { top: events.scrollTop, height: events.clientHeight, focusRow };
     const middle = layout.shown[Math.floor((view.top + view.height / 2) / layout.rowHeight)];
     if (view.top !== anchorTop) anchorRow = middle ?? anchorRow;
+    drawnTop = view.top;
     byId('view').style.top = `${view.top}px`;
     byId('view').innerHTML = painter.drawView(data, layout, view);
     byId('ongoing').innerHTML = painter.drawOngoing(data, layout, view);
@@ -66,7 +68,11 @@ export function showPage(window: PageWindow, painter: Painter): void {
     for (const id of ['previous', 'next'] as const) byId(id).disabled = faultRows[id] === undefined;
     draw();
   };
-  events.addEventListener('scroll', draw);
+  // The browser also reports the scrolling of `update`, a frame later. Drawing again would replace
+  // the rows under a click or a selection that has begun since.
+  events.addEventListener('scroll', () => {
+    if (events.scrollTop !== drawnTop) draw();
+  });
   window.addEventListener('resize', update);
   byId('filters').addEventListener('input', update);
   const goTo = (row: number): void => {
