@@ -58,7 +58,7 @@ export const rolloutMistakes = [
   {
     name: 'a datacenter that is cut off keeps the new values',
     ...edit('governance/rollouts/watchdog-core.ts', 'nowMs - lagMs', 'nowMs'),
-    needs: 'for \\d{5}ms partition',
+    script: 'scripts/cut-off-during-a-rollout.txt',
     breaks: 'rollouts, rule 6:',
   },
   {

@@ -48,7 +48,8 @@ export class Observers {
   ): Promise<void> {
     let client = this.#context.client('rollout observer', datacenter);
     for (let index = 0; !this.#isStopped;) {
-      const query = `consistent&index=${index}&wait=${waitMs}ms`;
+      // A consistent read asks the primary, so it would show nothing of a datacenter that is cut off.
+      const query = `index=${index}&wait=${waitMs}ms`;
       const call = await client.get(path + query, { timeoutMs: waitMs + ANSWER_MS });
       if (isRead(call)) {
         index = indexOf(call);
