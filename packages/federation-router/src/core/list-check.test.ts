@@ -229,21 +229,23 @@ test('a periodic check leaves a server that cannot serve only for one that serve
   expect(fleet.countAt('far')).toBe(0);
 });
 
-test.each<[ServingState[], number, number | undefined]>([
-  [['uncertain', 'not-serving', 'uncertain'], 3, undefined],
-  [['uncertain', 'not-serving', 'serving'], 3, 2],
-  [['not-serving', 'uncertain', 'serving'], 3, 2],
-  [['serving', 'not-serving', 'serving'], 1, 0],
-])('a periodic check of %j sends %i pings, and chooses %s', (states, pingCount, position) => {
+test.each<[ServingState[], number, number, number | undefined]>([
+  [['uncertain', 'not-serving', 'uncertain'], 1, 3, undefined],
+  [['uncertain', 'not-serving', 'serving'], 1, 3, 2],
+  [['not-serving', 'uncertain', 'serving'], 0, 3, 2],
+  [['serving', 'not-serving', 'serving'], 1, 1, 0],
+  [['uncertain', 'serving', 'serving'], 1, 2, 1],
+  [['uncertain', 'uncertain', 'serving'], 1, 2, 1],
+])('a periodic check of %j from %i pings %i, and chooses %s', (states, at, pingCount, position) => {
   const servers = states.map((_, port) => ({
     name: `s${port}`,
     datacenter: 'dc1',
     endpoint: { host: '10.0.0.1', port },
   }));
   const check = new ListCheck(servers, true);
-  const pinged = states.filter((serving) => {
+  const pinged = states.filter((serving, index) => {
     if (check.candidate === undefined) return false;
-    check.note({ serving }, serving === 'not-serving', 0);
+    check.note({ serving }, index === at, 0);
     return true;
   });
   expect([pinged.length, check.chosen()]).toEqual([pingCount, position]);

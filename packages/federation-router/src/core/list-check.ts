@@ -77,10 +77,10 @@ export class ListCheck {
     return isSlow(current) && !isNearer ? current.position : first.position;
   }
 
-  /** In an election, one server gives up a moment before the others. It is left only for one that serves. */
+  /** In an election, the servers give up one after another. One that answers is left only for one that serves. */
   #eligible(): readonly Answer[] {
-    if (this.#currentState !== 'not-serving') return this.#answers;
-    return this.#answers.filter(({ serving }) => serving === 'serving');
+    if (!this.#currentState) return this.#answers;
+    return this.#answers.filter(({ isCurrent, serving }) => isCurrent || serving === 'serving');
   }
 
   /** The round trips count, since a caller next to a far server gains nothing by leaving it. */
