@@ -24,6 +24,8 @@ class Datacenter {
   readonly clock = new VirtualClock();
   readonly called: string[] = [];
   readonly manners: Map<string, Manner>;
+  /** Each ends a ping to a silent server. */
+  readonly openPings: ((isAnswered: boolean) => void)[] = [];
   readonly router: FederationRouter;
   isSentAtOnce = true;
   canTake: ((server: { readonly name: string }) => boolean) | undefined;
@@ -34,7 +36,7 @@ class Datacenter {
       localDatacenter: 'dc1',
       ping: ({ name }) => {
         const manner = this.manners.get(name);
-        if (manner === 'is silent') return new Promise(() => undefined);
+        if (manner === 'is silent') return new Promise((end) => this.openPings.push(end));
         return Promise.resolve(manner !== 'refuses');
       },
       clock: this.clock,
@@ -257,7 +259,7 @@ describe('a long call whose server falls silent', () => {
         await datacenter.pass(100);
       }
     };
-    return { seen, runUntil };
+    return { seen, runUntil, datacenter };
   }
 
   test('tries the others at growing intervals, and its own server only once', async () => {
@@ -265,6 +267,26 @@ describe('a long call whose server falls silent', () => {
     await runUntil(60_000);
     const retries = [7, 8, 10, 14, 22, 38, 54].map((second) => `s2 at ${second} s`);
     expect(seen.sends).toEqual(['s1 at 0 s', ...retries]);
+  });
+
+  test.each([
+    { answer: 'late', seconds: [7], silentAt: 61 },
+    { answer: 'a later ping', seconds: [7, 8, 10], silentAt: 62 },
+  ])('leaves the others alone once its server answers $answer', async (wanted) => {
+    const { answer, seconds, silentAt } = wanted;
+    const { seen, runUntil, datacenter } = waitingAtSilentServer('fails');
+    const { manners, openPings } = datacenter;
+    await runUntil(7500);
+    manners.set('s1', 'thinks');
+    for (const end of openPings) end(answer === 'late');
+    await runUntil(60_000);
+    expect(seen.sends).toEqual(['s1 at 0 s', ...seconds.map((second) => `s2 at ${second} s`)]);
+    expect(seen.attempts[0]?.signal.aborted).toBe(false);
+    manners.set('s1', 'is silent');
+    seen.sends.length = 0;
+    await runUntil(67_000);
+    const again = [0, 1, 3].map((second) => `s2 at ${silentAt + second} s`);
+    expect(seen.sends).toEqual(again);
   });
 
   test('tries no further server while another one holds it', async () => {

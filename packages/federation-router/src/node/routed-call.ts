@@ -61,7 +61,7 @@ interface OpenAttempt {
   progressAtMs: number;
   /** The server has refused the call, and the router looks for one that serves. */
   isRefused: boolean;
-  /** The server has fallen silent while the call waited there. */
+  /** The server has fallen silent while the call waited there, and has answered no ping since. */
   isSilent: boolean;
   cancelTimer: Cancel;
 }
@@ -138,7 +138,8 @@ class RoutedCall<Answer> {
 
   /**
    * A call that is left with silent servers may never get an answer, and the others may only have
-   * been in an election. So it tries those again, unless an answer has begun to arrive.
+   * been in an election. So it tries those again, unless an answer has begun to arrive, or the
+   * silent server answers a ping meanwhile.
    */
   #retryLater(silent: OpenAttempt): void {
     silent.cancelTimer();
@@ -147,10 +148,23 @@ class RoutedCall<Answer> {
       const sinceMs = this.#options.clock.nowMs() - STALL_MS;
       if (this.#open.values().some(({ progressAtMs }) => progressAtMs > sinceMs))
         return this.#retryLater(silent);
-      this.#tried.clear();
-      for (const { route } of this.#open) this.#tried.add(this.#placeOf(route.server));
+      this.#beginRound();
       this.#sendToUntried();
     });
+    void pingRoute(silent.route).then((result) => {
+      if (result === false || !silent.isSilent || !this.#open.has(silent)) return;
+      silent.isSilent = false;
+      silent.cancelTimer();
+      this.#retryMs = FIRST_PACE_MS;
+      this.#beginRound();
+      this.#watch(silent, this.#options.clock.nowMs());
+    });
+  }
+
+  /** All servers count as untried again, except for those at which the call waits. */
+  #beginRound(): void {
+    this.#tried.clear();
+    for (const { route } of this.#open) this.#tried.add(this.#placeOf(route.server));
   }
 
   /** @returns false if no server has refused the call. */
