@@ -15,7 +15,10 @@ import type { QueryId, SerfCommand } from './input.js';
 import type { SnapshotLog } from './snapshot-log.js';
 import type { RecoveredState } from './snapshot-replay.js';
 
-/** The gossip of an event ends within this many rounds, so what arrives later is newer than the start. */
+/**
+ * Eager gossip of an event ends within this many rounds, so an event that arrives later counts as
+ * newer than the start. Without eager gossip, a backlog can take longer.
+ */
 const GOSSIP_ROUND_COUNT = 25;
 
 /**
