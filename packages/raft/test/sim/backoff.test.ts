@@ -239,26 +239,6 @@ describe('R72: timeouts', () => {
   });
 });
 
-/** @returns the time of a failover in which one follower has the longest timeouts. */
-function failoverBesideSlowFollower(seed: number, hasLongerLog: boolean): number {
-  const rig = start(seed);
-  const [slow, healthy] = rig.followers();
-  slow!.syncMs = 6_000;
-  rig.write(6, 13_000);
-  slow!.syncMs = undefined;
-  expect(slow!.core.status().electionTimeoutMs).toBe(10_000);
-  if (hasLongerLog)
-    rig.group.perform({ type: 'cut', pairs: ['>', `${rig.leader().id}>${healthy!.id}`] }, 500);
-  rig.write(1, 10);
-  rig.freeze(MINUTE_MS);
-  return rig.election();
-}
-
-it('R73: a pre-vote with a short log ends the backoff, even while the leader counts as alive', () => {
-  // With this seed, the pre-vote reaches the slow follower just before that time ends.
-  expect(failoverBesideSlowFollower(123, true)).toBeLessThan(FAILOVER_MS);
-});
-
 describe.each(SEEDS)('R73, seed %i', (seed) => {
   it('a killed leader is replaced after the configured timeout, and never sooner', () => {
     const rig = afterSilence(seed);
@@ -286,11 +266,36 @@ describe.each(SEEDS)('R73, seed %i', (seed) => {
     expect(rig.timeouts()).toEqual([500, 500, 500]);
   });
 
+  it('the pre-votes of a follower that is cut off from the leader depose none that pauses briefly', () => {
+    const rig = afterSilence(seed);
+    const [leader, cutOff] = [rig.leader().id, rig.followers()[0]!.id];
+    const pairs = ['>', `${leader}>${cutOff}`, `${cutOff}>${leader}`];
+    rig.group.perform({ type: 'cut', pairs }, MINUTE_MS);
+    const term = rig.term();
+    for (let count = 0; count < 30; count += 1) {
+      rig.write(1, 700);
+      rig.freeze(250);
+      rig.pass(300);
+    }
+    expect(rig.term()).toBe(term);
+  });
+
   it.each(['as long as', 'longer than'])(
     'a follower whose disk was slow delays no failover with a log %s the healthy one’s',
     (length) => {
-      const hasLongerLog = length === 'longer than';
-      expect(failoverBesideSlowFollower(seed, hasLongerLog)).toBeLessThan(FAILOVER_MS + 100);
+      const rig = start(seed);
+      const [slow, healthy] = rig.followers();
+      slow!.syncMs = 6_000;
+      rig.write(6, 13_000);
+      slow!.syncMs = undefined;
+      expect(slow!.core.status().electionTimeoutMs).toBe(10_000);
+      if (length === 'longer than')
+        rig.group.perform({ type: 'cut', pairs: ['>', `${rig.leader().id}>${healthy!.id}`] }, 500);
+      rig.write(1, 10);
+      rig.freeze(MINUTE_MS);
+      // The slow one has heard the leader later, so it may still ignore the healthy one's first pre-vote.
+      const ignoredMs = length === 'longer than' ? 250 : 100;
+      expect(rig.election()).toBeLessThan(FAILOVER_MS + ignoredMs);
     },
   );
 

@@ -29,12 +29,10 @@ export function onVoteRequest(state: RaftState, request: VoteRequest): void {
 }
 
 function onPreVoteRequest(state: RaftState, request: VoteRequest): void {
-  const isNewer = request.term > state.term;
-  const canWin = isUpToDate(state, request);
-  const isGranted = isNewer && canWin && !isProtectedFrom(state, request);
-  const followsLeader = state.role.type === 'follower' && state.leader !== undefined;
+  const isOpen = request.term > state.term && !isProtectedFrom(state, request);
+  const isGranted = isOpen && isUpToDate(state, request);
   // The sender misses the leader, too, and cannot win. It must not have to wait for this server.
-  if (isNewer && !canWin && followsLeader) state.dropBackoffForLeader();
+  if (isOpen && !isGranted && state.leader !== undefined) state.dropBackoffForLeader();
   if (isGranted && state.leader === request.from) state.waitForRestartedLeader();
   if (isGranted && state.role.type === 'pre-candidate' && winsTie(state, request))
     state.role.givesWay = true;
