@@ -251,6 +251,14 @@ test.each<[ServingState[], number, number, number | undefined]>([
   expect([pinged.length, check.chosen()]).toEqual([pingCount, position]);
 });
 
+test('a periodic check leaves a server that does not answer for an uncertain one', () => {
+  const server = { name: 's', datacenter: 'dc1', endpoint: { host: '10.0.0.1', port: 1 } };
+  const check = new ListCheck([server, { ...server, name: 't' }], true);
+  check.note(false, true, 0);
+  check.note({ serving: 'uncertain' }, false, 0);
+  expect(check.chosen()).toBe(1);
+});
+
 test('callers that begin their early checks together repeat them at different times', () => {
   const fleet = new Fleet();
   fleet.run(STEP_MS, {}, 'call-answered-late');

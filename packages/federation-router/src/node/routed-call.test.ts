@@ -239,16 +239,19 @@ describe('a long call whose server falls silent', () => {
     const { router, clock, manners } = datacenter;
     clock.schedule(5050, () => manners.set('s1', 'is silent'));
     const seen = { sends: [] as string[], failovers: 0, attempts: [] as Attempt[] };
+    const first = Promise.withResolvers<void>();
     void callDatacenter({
       router,
       clock,
       datacenter: 'dc2',
       isRepeatable: true,
       judge: () => 'may-have-run',
+      isNotServing: (error) => error === 'not serving',
       onFailover: () => seen.failovers++,
       send: ({ name }, attempt) => {
         seen.sends.push(`${name} at ${Math.floor(clock.nowMs() / 1000)} s`);
         seen.attempts.push(attempt);
+        if (seen.attempts.length === 1) return first.promise;
         const isFailing = manners.get(name) === 'fails';
         return isFailing ? Promise.reject(new Error('no leader')) : new Promise(() => undefined);
       },
@@ -259,7 +262,7 @@ describe('a long call whose server falls silent', () => {
         await datacenter.pass(100);
       }
     };
-    return { seen, runUntil, datacenter };
+    return { seen, runUntil, datacenter, first };
   }
 
   test('tries the others at growing intervals, and its own server only once', async () => {
@@ -287,6 +290,41 @@ describe('a long call whose server falls silent', () => {
     await runUntil(67_000);
     const again = [0, 1, 3].map((second) => `s2 at ${silentAt + second} s`);
     expect(seen.sends).toEqual(again);
+  });
+
+  test('keeps the growing intervals while its server answers each ping too late', async () => {
+    const { seen, runUntil, datacenter } = waitingAtSilentServer('fails');
+    const { clock, openPings } = datacenter;
+    await runUntil(60_000, () => {
+      for (const end of openPings.splice(0)) clock.schedule(clock.nowMs() + 1200, () => end(true));
+    });
+    expect(seen.sends).toHaveLength(8);
+  });
+
+  test('pings that server no more once it has answered the call', async () => {
+    const { runUntil, datacenter, first } = waitingAtSilentServer('fails');
+    const { manners, openPings } = datacenter;
+    await runUntil(7500);
+    first.resolve();
+    manners.set('s1', 'thinks');
+    for (const end of openPings.splice(0)) end(true);
+    await runUntil(8000);
+    manners.set('s1', 'is silent');
+    await runUntil(20_000);
+    expect(openPings).toEqual([]);
+  });
+
+  test('returns soon to that server if it wakes and refuses, and the other is silent', async () => {
+    const { seen, runUntil, datacenter, first } = waitingAtSilentServer('fails');
+    const { manners, openPings } = datacenter;
+    await runUntil(7500);
+    const [endPing] = openPings;
+    manners.set('s1', 'thinks').set('s2', 'is silent');
+    first.reject('not serving');
+    await runUntil(7600);
+    endPing?.(true);
+    await runUntil(7900);
+    expect(seen.sends).toEqual(['s1 at 0 s', 's2 at 7 s', 's1 at 7 s']);
   });
 
   test('tries no further server while another one holds it', async () => {

@@ -5,6 +5,7 @@ import type { PingResult, Route, RouteFinder } from './route.js';
 import type { Attempt, RoutedCallOptions } from './routed-call-options.js';
 import {
   findReplacement,
+  hasRecovered,
   pingRoute,
   pingWatchedServer,
   watchServer,
@@ -61,7 +62,7 @@ interface OpenAttempt {
   progressAtMs: number;
   /** The server has refused the call, and the router looks for one that serves. */
   isRefused: boolean;
-  /** The server has fallen silent while the call waited there, and has answered no ping since. */
+  /** The server has fallen silent while the call waited there, and has not recovered. */
   isSilent: boolean;
   cancelTimer: Cancel;
 }
@@ -139,7 +140,7 @@ class RoutedCall<Answer> {
   /**
    * A call that is left with silent servers may never get an answer, and the others may only have
    * been in an election. So it tries those again, unless an answer has begun to arrive, or the
-   * silent server answers a ping meanwhile.
+   * silent server recovers meanwhile.
    */
   #retryLater(silent: OpenAttempt): void {
     silent.cancelTimer();
@@ -151,8 +152,8 @@ class RoutedCall<Answer> {
       this.#beginRound();
       this.#sendToUntried();
     });
-    void pingRoute(silent.route).then((result) => {
-      if (result === false || !silent.isSilent || !this.#open.has(silent)) return;
+    void hasRecovered(silent.route, this.#options.clock).then((isBack) => {
+      if (!isBack || !silent.isSilent || silent.isRefused || !this.#open.has(silent)) return;
       silent.isSilent = false;
       silent.cancelTimer();
       this.#retryMs = FIRST_PACE_MS;

@@ -34,6 +34,16 @@ export function pingRoute(route: Route): Promise<PingResult> {
 }
 
 /**
+ * Whether a server that fell silent answers in time again. Its first answer may be that of an old
+ * ping, so a second one is timed. Never rejects.
+ */
+export async function hasRecovered(route: Route, clock: Clock): Promise<boolean> {
+  if ((await pingRoute(route)) === false) return false;
+  const sentAtMs = clock.nowMs();
+  return (await pingRoute(route)) !== false && clock.nowMs() - sentAtMs < PING_TIMEOUT_MS;
+}
+
+/**
  * Finds a server for the calls that wait at one that cannot serve. Finds none if their own has
  * recovered by the time of the other's answer, as at the end of an election. Never rejects.
  */
