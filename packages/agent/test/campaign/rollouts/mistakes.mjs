@@ -80,7 +80,7 @@ export const rolloutMistakes = [
   {
     name: 'a datacenter sends writes of its staged keys to the primary',
     ...edit('governance/rollouts/plain-writes.ts', 'if (staged.size === 0) return', 'return'),
-    needs: 'partition|block',
+    script: 'scripts/cut-off-during-a-rollout.txt',
     breaks: 'rollouts, rule 9:',
   },
 ].map((mistake) => ({ ...mistake, workloads: ['rollouts'] }));
