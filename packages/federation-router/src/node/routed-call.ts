@@ -1,8 +1,9 @@
 import { type Cancel, Cancellation, type CancelSignal } from '@konsul/runtime/internal';
 import { FAR_MS } from '../core/leader-delay.js';
 import type { RouterServer } from '../core/router-server.js';
+import { withSignal } from './attempt-signal.js';
 import type { PingResult, Route, RouteFinder } from './route.js';
-import type { Attempt, RoutedCallOptions } from './routed-call-options.js';
+import type { RoutedCallOptions } from './routed-call-options.js';
 import {
   findReplacement,
   hasRecovered,
@@ -65,19 +66,6 @@ interface OpenAttempt {
   /** The server has fallen silent while the call waited there, and has not recovered. */
   isSilent: boolean;
   cancelTimer: Cancel;
-}
-
-/** All attempts share one getter: V8 makes an object with a getter of its own slow, and collects it late. */
-const SIGNAL_PROPERTY: PropertyDescriptor = {
-  enumerable: true,
-  configurable: true,
-  get(this: { readonly cancellation: Cancellation }): AbortSignal {
-    return this.cancellation.abortSignal;
-  },
-};
-
-function withSignal(attempt: Omit<Attempt, 'signal'> & { cancellation: Cancellation }): Attempt {
-  return Object.defineProperty<unknown>(attempt, 'signal', SIGNAL_PROPERTY) as Attempt;
 }
 
 class RoutedCall<Answer> {
