@@ -111,6 +111,11 @@ test('TLS verifies the agent, and shows the certificate of the caller', async ()
   const call = (changes: object, more: ClientOptions = {}) =>
     clientOf({ env: { ...env, ...changes }, ...more }).call(LEADER);
   expect(await call({})).toContain('leader');
+  expect(await call({ CONSUL_HTTP_SSL: 'yes' })).toContain('leader');
+  expect(await call({ CONSUL_HTTP_ADDR: `http://${address}` })).toContain('leader');
+  await expect(call({ CONSUL_CACERT: '', CONSUL_HTTP_SSL_VERIFY: 'flase' })).rejects.toThrow(
+    /certificate/,
+  );
   expect(await call({ CONSUL_CACERT: '', CONSUL_CAPATH: folder })).toContain('leader');
   expect(
     await call({ CONSUL_HTTP_SSL: '', CONSUL_CACERT: '' }, { tls: { ca: authority.pem } }),

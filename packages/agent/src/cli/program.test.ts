@@ -694,7 +694,13 @@ describe('the connection to the agent', () => {
     expect((await sent(env, '-http-addr=f:3/base/'))?.url.href).toBe(
       'http://f:3/base/v1/agent/leave',
     );
-    expect((await sent({ ...env, CONSUL_HTTP_SSL: 'true' }))?.url.origin).toBe('https://c:1');
+    for (const CONSUL_HTTP_SSL of ['true', 'yes', 'ON', '"true"', 'ture'])
+      expect((await sent({ ...env, CONSUL_HTTP_SSL }))?.url.origin).toBe('https://c:1');
+    for (const CONSUL_HTTP_SSL of ['', 'false', 'No', 'off', '0', '"false"'])
+      expect((await sent({ ...env, CONSUL_HTTP_SSL }))?.url.origin).toBe('http://c:1');
+    const both = { CONSUL_HTTP_ADDR: 'http://c:1', CONSUL_HTTP_SSL: 'true' };
+    expect((await sent(both))?.url.origin).toBe('https://c:1');
+    expect((await sent(both, '-http-addr=http://f:3'))?.url.origin).toBe('http://f:3');
   });
 
   test('the token comes from a flag, a variable or a file', async () => {

@@ -35,12 +35,17 @@ export function readVariable(env: Variables, suffix: string): NamedValue | undef
     .find(({ value }) => value !== '');
 }
 
-/** Reads the variables of Consul's clients, with their defaults. */
+/**
+ * Reads the variables of Consul's clients, with their defaults. A switch with an unknown value takes
+ * the safe side, and no variable undoes the TLS that another one asks for.
+ */
 export function agentVariables(env: Variables): AgentVariables {
   const text = (suffix: string): string | undefined => readVariable(env, suffix)?.value;
+  const usesTls = !/^["']?(|0|f|false|n|no|off)["']?$/i.test(text('HTTP_SSL') ?? '');
+  const address = text('HTTP_ADDR') ?? '127.0.0.1:8500';
   return {
-    address: text('HTTP_ADDR') ?? '127.0.0.1:8500',
-    usesTls: /^(1|t|true)$/i.test(text('HTTP_SSL') ?? ''),
+    address: usesTls ? address.replace(/^http:\/\//i, 'https://') : address,
+    usesTls,
     isVerified: !/^(0|f|false)$/i.test(text('HTTP_SSL_VERIFY') ?? ''),
     serverName: text('TLS_SERVER_NAME'),
     auth: text('HTTP_AUTH'),

@@ -47,8 +47,9 @@ export interface ConnectionOptions {
   /** Also makes `https://` the default for an address without a scheme. */
   readonly tls?: TlsOptions | undefined;
   /**
-   * The variables to read. Default: those of the process. `CONSUL_HTTP_SSL=true` chooses TLS for an
-   * address without a scheme, and `CONSUL_HTTP_AUTH` gives `user:password` for a proxy.
+   * The variables to read. Default: those of the process. `CONSUL_HTTP_SSL` chooses TLS for `CONSUL_HTTP_ADDR`
+   * and for an `agent` without a scheme, unless it is `false`, `no`, `off` or `0`.
+   * `CONSUL_HTTP_AUTH` gives `user:password` for a proxy.
    */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /**
