@@ -32,6 +32,12 @@ const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
  */
 export class HclFields {
   readonly #fields = new Map<string, Field>();
+  readonly #singleKeys = new Set<string>();
+  readonly #onRepeated: ((key: string) => void) | undefined;
+
+  constructor(onRepeated?: (key: string) => void) {
+    this.#onRepeated = onRepeated;
+  }
 
   /** @param first - the token that the value begins with. @throws HclSyntaxError if the types do not match. */
   assign(key: string, value: HclValue, first: HclToken): void {
@@ -43,6 +49,9 @@ export class HclFields {
       throw new HclSyntaxError(what, first.offset);
     }
     this.#fields.set(key, { type, value: read });
+    if (type === 'list' || this.#onRepeated === undefined) return;
+    if (this.#singleKeys.has(key.toLowerCase())) this.#onRepeated(key);
+    this.#singleKeys.add(key.toLowerCase());
   }
 
   /** Returns an object with own properties only, so that even a key `__proto__` is an ordinary one. */

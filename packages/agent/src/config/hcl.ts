@@ -11,16 +11,17 @@ const SHOWN_LENGTH_MAX = 20;
  * to the type of the first (`a = ""` and then `a = 1` gives `"1"`). Two lists are joined. Nothing
  * is evaluated: `${...}` stays text.
  *
+ * @param onRepeated - gets each key that is assigned a second single value in its block, in any letter case.
  * @throws HclSyntaxError whose message begins with line and column.
  *
  * Source: the HCL 1 syntax description (github.com/hashicorp/hcl, branch hcl1).
  */
-export function parseHcl(text: string): HclObject {
+export function parseHcl(text: string, onRepeated?: (key: string) => void): HclObject {
   // A carriage return ends a line only in a text without other line ends.
   const lines = text.trimEnd().includes('\n') ? text : text.replaceAll('\r', '\n');
   // The rules of a policy arrive inside JSON, so no decoder has dropped their byte order mark.
   const source = lines.replace(/^\ufeff/, '');
-  const parser = new HclParser(source);
+  const parser = new HclParser(source, onRepeated);
   try {
     return parser.parse();
   } catch (error) {
@@ -34,10 +35,12 @@ export function parseHcl(text: string): HclObject {
 
 class HclParser {
   readonly #lexer: HclLexer;
+  readonly #onRepeated: ((key: string) => void) | undefined;
   #token: HclToken;
   #depth = 0;
 
-  constructor(source: string) {
+  constructor(source: string, onRepeated: ((key: string) => void) | undefined) {
+    this.#onRepeated = onRepeated;
     this.#lexer = new HclLexer(source);
     this.#token = { type: 'end', text: '', value: '', offset: 0 };
   }
@@ -77,7 +80,7 @@ class HclParser {
   }
 
   #fields(closing: string): HclObject {
-    const fields = new HclFields();
+    const fields = new HclFields(this.#onRepeated);
     while (
       this.#token.type === 'identifier' ||
       this.#token.type === 'string' ||

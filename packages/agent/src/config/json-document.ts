@@ -35,7 +35,7 @@ function parse(text: string): unknown {
   }
 }
 
-interface RepeatedKey {
+export interface RepeatedKey {
   /** The key as written, in quotes. */
   readonly key: string;
   readonly offset: number;
@@ -44,8 +44,15 @@ interface RepeatedKey {
 /** Matches strings, the braces of objects and lists, and the colon that makes a string a key. */
 const TOKEN = /"(?:[^"\\]|\\.)*"(\s*:)?|[{}[\]]/g;
 
-/** Finds a key that occurs twice in one object. The text must be valid JSON. */
-function findRepeatedKey(text: string): RepeatedKey | undefined {
+/**
+ * Finds a key that occurs twice in one object. The text must be valid JSON.
+ *
+ * @param nameOf - gives equal names for keys that count as the same. By default they are compared as written.
+ */
+export function findRepeatedKey(
+  text: string,
+  nameOf: (quoted: string, valueOffset: number) => string = (quoted) => quoted,
+): RepeatedKey | undefined {
   const open: Set<string>[] = [];
   for (const match of text.matchAll(TOKEN)) {
     const [token, colon] = match;
@@ -54,8 +61,9 @@ function findRepeatedKey(text: string): RepeatedKey | undefined {
     else if (colon !== undefined) {
       const key = token.slice(0, -colon.length);
       const keys = open.at(-1);
-      if (keys?.has(key)) return { key, offset: match.index };
-      keys?.add(key);
+      const name = nameOf(key, match.index + token.length);
+      if (keys?.has(name)) return { key, offset: match.index };
+      keys?.add(name);
     }
   }
   return undefined;

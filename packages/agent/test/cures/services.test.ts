@@ -114,3 +114,20 @@ test('an auth method from Consul gets its audience', () =>
       steps: [{ command: 'konsul acl auth-method update', at: server.name, more, files }],
     });
   }));
+
+test('a policy from Consul loses its repeated key', () =>
+  inFederation({ datacenters: ['dc1'], acl: true }, async (scenario) => {
+    const server = scenario.federation.agent('dc1');
+    const host = hostAt(server, scenario.federation.world.clock.wallMs());
+    const ID = '0b5b1c0e-7a52-4c0e-9d53-3f1f6e0a7c11';
+    const Rules = 'acl = "deny"\nacl = "write"';
+    host.files['c.snap'] = consulSnapshot([[19, { ID, Name: 'old', Rules }]]);
+    expect(await host.run('snapshot', 'import', 'c.snap')).toMatchObject({ code: 0 });
+    const more = ['-name=old', '-rules=acl = "deny"'];
+    await cure(scenario, {
+      cause: 'policy-key-repeated',
+      at: server.name,
+      name: 'dc1',
+      steps: [{ command: 'konsul acl policy update', at: server.name, more }],
+    });
+  }));

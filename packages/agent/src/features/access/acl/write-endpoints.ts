@@ -30,6 +30,7 @@ import type {
 import { createPolicy, deletePolicy, type IdInput, updatePolicy } from './policy-commands.js';
 import { createRole, deleteRole, updateRole } from './role-commands.js';
 import { readRules } from './rules/read-rules.js';
+import { repeatedKeyOf } from './rules/repeated-key.js';
 import { policyTable, roleTable, tokenTable } from './table.js';
 import {
   type AccessorInput,
@@ -48,6 +49,14 @@ function rulesProblem({ rules }: PolicyDefinition): CommandFailure | undefined {
   return read.type === 'problem' ? commandFailure('INVALID', read.reason) : undefined;
 }
 
+/** An imported policy may repeat a key, since its tokens must keep the permissions that they had. */
+function repetitionProblem({ rules }: PolicyDefinition): CommandFailure | undefined {
+  const key = repeatedKeyOf(rules);
+  if (key === undefined) return undefined;
+  const reason = `${JSON.stringify(key)} is given twice in one block; keep the value that is meant`;
+  return commandFailure('INVALID', `Failed to parse ACL rules: ${reason}`);
+}
+
 /** Refuses an update that would bring a deleted bootstrap token back, as that of any deleted token. */
 function deletedProblem(state: State, wanted: TokenDefinition): CommandFailure | undefined {
   const { accessorId } = wanted;
@@ -59,7 +68,7 @@ function deletedProblem(state: State, wanted: TokenDefinition): CommandFailure |
 const ofPolicy = {
   rule: writer,
   response: policyTable.record,
-  check: rulesProblem,
+  check: (policy: PolicyDefinition) => rulesProblem(policy) ?? repetitionProblem(policy),
   global: policyRule,
 };
 const ofRole = { rule: writer, response: roleTable.record, global: roleRule };
@@ -76,7 +85,7 @@ export const policyUpdate: GlobalWriteEndpoint<PolicyDefinition, AclPolicy> = gl
 );
 export const policyImport: GlobalWriteEndpoint<PolicyDefinition, AclPolicy> = globalEndpoint(
   importPolicy,
-  { name: 'ACL.PolicyImport', ...ofPolicy },
+  { name: 'ACL.PolicyImport', ...ofPolicy, check: rulesProblem },
 );
 export const policyDelete: GlobalWriteEndpoint<IdInput, boolean> = globalEndpoint(deletePolicy, {
   name: 'ACL.PolicyDelete',

@@ -38,6 +38,10 @@ export const noteKinds = {
     text: 'has OIDCDiscoveryURL and no BoundAudiences, so it refuses every JWT that names an audience',
     cure: 'Unless its JWTs have no claim aud, set BoundAudiences to the audience of those that are meant for Konsul, with konsul acl auth-method update.',
   },
+  'policy-key-repeated': {
+    text: 'sets a key twice in one block, so it may grant more than its first value says',
+    cure: 'Keep only the value that is meant, and store the rules with konsul acl policy update.',
+  },
   'failover-off-at-primary': {
     text: 'has no automatic failover, because it is off at the primary',
     cure: 'Unless failover is meant to be off, set global_data.automatic_failover on the servers of the primary, and reload them.',

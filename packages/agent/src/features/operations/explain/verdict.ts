@@ -59,6 +59,7 @@ export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
           'settings-differ',
           'release-too-old',
           'audience-missing',
+          'policy-key-repeated',
           'failover-off-at-primary',
         ].includes(cause),
     );
