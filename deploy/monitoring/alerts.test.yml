@@ -260,7 +260,7 @@ tests:
           - exp_labels: { severity: warning, dc: dc1, node: a, file: tls.https.cert_file }
             exp_annotations: &expiring
               summary: "A certificate in dc1 expires within a week."
-              description: "Renew the file that the label `file` names. Without this label it is the CA of the services; read the checks of the leader."
+              description: "Renew the file that the label `file` names. Without this label it is the CA of the services; run konsul explain with the name of the datacenter."
           - exp_labels: { severity: warning, dc: dc1, node: c, file: tls.internal_rpc.cert_file }
             exp_annotations: *expiring
 

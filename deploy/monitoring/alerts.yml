@@ -117,7 +117,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A certificate in {{ $labels.dc }} expires within a week."
-          description: "Renew the file that the label `file` names. Without this label it is the CA of the services; read the checks of the leader."
+          description: "Renew the file that the label `file` names. Without this label it is the CA of the services; run konsul explain with the name of the datacenter."
 
   - name: konsul-federation
     rules:

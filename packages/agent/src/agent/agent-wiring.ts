@@ -22,7 +22,7 @@ import { reachServer } from '../features/links/reach/server/reach-server.js';
 import { tenantServer } from '../features/links/tenants/server/tenant-server.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
 import { authorityServer } from '../features/mesh/authority/server/authority-server.js';
-import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
+import { reportCertificates } from '../features/mesh/authority/server/certificate-reports.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { ConditionReporter } from '../features/operations/conditions/agent/condition-reporter.js';
 import { consulLinkServer } from '../features/operations/consul-links/server/link-server.js';
@@ -338,7 +338,7 @@ export function reportOwnHealth(
   { member, requester, local, servedLeaves, dataDirectory, onReloaded, certificate }: HealthParts,
 ): readonly (() => void)[] {
   const role = member instanceof Server ? member.role : undefined;
-  const certificates = reportCertificates({ ...context, local, role, servedLeaves, onReloaded });
+  const certificates = reportCertificates({ ...context, role, servedLeaves, onReloaded });
   const { config, clock } = context;
   const linkCauseOf = (error: unknown): string => {
     const failure = linkFailure(error);

@@ -18,6 +18,9 @@ import { serviceReason } from './unread-checks.js';
 const FIRST_RUN_MS_MIN = 1000;
 const FIRST_RUN_MS_PER_CHECK = 10;
 
+/** Data directories of releases up to 0.11 hold this check. Nothing reports to it, so it would turn critical. */
+const RETIRED_CHECK_ID = 'konsul-certificates';
+
 export interface LoadOptions {
   readonly config: ConfiguredDefinitions;
   readonly maker: RecordMaker;
@@ -232,7 +235,7 @@ async function loadPersistedChecks(
     const isOrphan = serviceId !== '' && !registry.state.services.has(serviceId) && !unreadService;
     const record = maker.ofStoredCheck(found);
     const isReplaced = known && (typeof record === 'string' || !collides(record, known));
-    if (isReplaced || found.origin === 'file' || isOrphan) {
+    if (isReplaced || found.origin === 'file' || isOrphan || id === RETIRED_CHECK_ID) {
       logger.debug('removing a registered check that no longer applies', { check: id });
       await store.removeCheck(id).catch(ignoreNoSpace);
       continue;

@@ -108,10 +108,4 @@ test('a secured cluster changes its authority and renews its certificates withou
   isOver = true;
   await loading;
   expect(failures).toEqual([]);
-  // The check is updated twice a minute, so it may still warn of the replaced certificate.
-  await eventually(async () =>
-    expect(await client.get('/v1/health/node/dc1-client')).toContainEqual(
-      expect.objectContaining({ CheckID: 'konsul-certificates', Status: 'passing' }),
-    ),
-  );
 });

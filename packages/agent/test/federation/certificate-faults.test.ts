@@ -19,29 +19,51 @@ async function serverWith(number: number, chain: readonly KeyedCertificate[]): P
   return await start({ name: `node-${number}`, datacenter: `dc${number}`, hcl });
 }
 
-test('metric, check and condition follow the issuer in cert_file, until a reload brings a new one', async () => {
+test('metric, start page and condition follow the issuer in cert_file, until a reload brings a new one', async () => {
   const folder = await temporaryDirectory();
   const hcl = `${await writeChain(folder, await below(2))}
     telemetry { prometheus_retention_time = "1h" }`;
   const server = await start({ name: 'node-1', hcl });
-  const check = async () =>
-    (await server.get<Record<string, object>>('/v1/agent/checks'))['konsul-certificates'];
+  const shown = async () =>
+    (await server.get<{ Certificates: object[] }>('/v1/internal/ui/now')).Certificates;
   const daysLeft = async (): Promise<number> => {
     const { text } = await server.ask('/v1/agent/metrics?format=prometheus');
     return Math.round(Number(/cert_expiry\w*\{.*cert_file.*\} (\S+)/.exec(text)?.[1]) / 86_400);
   };
-  await expect.poll(check).toMatchObject({
-    Status: 'warning',
-    Output: expect.stringContaining('CA of tls.internal_rpc.cert_file expires soon'),
-  });
+  await expect
+    .poll(shown)
+    .toMatchObject([{ Name: 'CA of tls.internal_rpc.cert_file "CN=middle"', Nodes: ['node-1'] }]);
   expect(await daysLeft()).toBe(2);
   expect(server.log()).toMatch(/authority-expiring.*CN=middle/);
 
   await writeChain(folder, await below(500));
   await server.agent.reload(server.agent.config);
-  await expect.poll(check).toMatchObject({ Status: 'passing' });
+  await expect.poll(shown).toEqual([]);
   expect(await daysLeft()).toBe(365);
   expect(server.log()).toMatch(/condition has ended.*authority-expiring/);
+});
+
+test('a CA that expires soon takes no instance out of ?passing', async () => {
+  const server = await serverWith(1, await below(2));
+  await expect.poll(server.log).toContain('authority-expiring');
+  await server.put('/v1/agent/service/register', { Name: 'web' });
+  await expect
+    .poll(() => server.get('/v1/health/service/web?passing'), { timeout: 10_000 })
+    .toMatchObject([{ Checks: [{ CheckID: 'serfHealth' }] }]);
+});
+
+test("an earlier release's check of the certificates leaves the agent and the catalog", async () => {
+  const spec = { name: 'node-1', directory: await temporaryDirectory() };
+  const before = await start(spec);
+  const ids = async (agent: TestAgent) =>
+    (await agent.get<{ CheckID: string }[]>('/v1/health/node/node-1')).map((one) => one.CheckID);
+  for (const ID of ['disk', 'konsul-certificates'])
+    await before.put('/v1/agent/check/register', { ID, Name: ID, TTL: '10m', Status: 'warning' });
+  await expect.poll(() => ids(before)).toEqual(['disk', 'konsul-certificates', 'serfHealth']);
+  await before.stop();
+  const after = await start({ ...spec, ports: before.ports });
+  expect(Object.keys(await after.get('/v1/agent/checks'))).toEqual(['disk']);
+  await expect.poll(() => ids(after)).toEqual(['disk', 'serfHealth']);
 });
 
 const ended = await dated('ended', -1);

@@ -215,11 +215,11 @@ export interface UiMembers {
 
 /** A certificate that has expired or expires soon. */
 export interface UiCertificate {
-  /** The certificate, as the check `konsul-certificates` calls it. */
+  /** The setting that names the certificate, or its purpose, and its subject. */
   readonly Name: string;
   /** The end of its validity, which may have passed. */
   readonly Expires: Timestamp;
-  /** The nodes on which that check fails, up to a limit. */
+  /** The nodes that report it, up to a limit. */
   readonly Nodes: readonly string[];
 }
 
@@ -235,9 +235,9 @@ export interface UiNow extends UiServers {
   readonly DownServices: readonly string[];
   /** Null for another datacenter than the agent's. */
   readonly Members: (UiPart & { readonly Value: UiMembers | null }) | null;
-  /** The checks that fail, in groups, without those in `Certificates`. */
+  /** The checks that fail, in groups. */
   readonly Causes: UiPart & { readonly Value: readonly UiCause[] | null };
-  /** Those that agents report as expired, or as expiring soon. */
+  /** Those that agents report as expired, or as expiring soon. Empty without `operator:read`. */
   readonly Certificates: readonly UiCertificate[];
   /** The other datacenters, with the routes to them. */
   readonly Reached: UiPart & { readonly Value: readonly UiReachedDatacenter[] | null };

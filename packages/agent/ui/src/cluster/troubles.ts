@@ -98,7 +98,7 @@ function ofCertificate({ Name, Expires, Nodes }: api.UiCertificate, nowMs: numbe
   const when = leftMs > 0 ? `expires in ${spanOf(leftMs)}` : `expired ${spanOf(-leftMs)} ago`;
   const cure = Name.startsWith('tls.')
     ? 'Replace the file and reload the agent.'
-    : 'It should have been renewed automatically; the log of the agent says why it was not.';
+    : 'The page of the node says how to renew it.';
   return {
     tone: leftMs > 0 ? 'warning' : 'bad',
     title: `A certificate of ${Nodes.join(', ')} ${when}`,

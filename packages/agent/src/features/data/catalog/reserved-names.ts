@@ -4,9 +4,6 @@ export const SERVER_SERVICE = 'consul';
 /** The check that shows a node's status in the gossip pool. */
 export const SERF_CHECK_ID = 'serfHealth';
 
-/** The check by which every agent reports the certificates that it uses. */
-export const CERTIFICATE_CHECK_ID = 'konsul-certificates';
-
 /** Begins the id of the critical check of a closed sidecar. The proxy's id follows. */
 export const SIDECAR_CLOSED_PREFIX = '_sidecar_closed:';
 

@@ -1,13 +1,11 @@
 import { parseGoDurationMs } from '@konsul/runtime/core/internal';
 import { shortDuration } from '../../../config/schema/short-duration.js';
 import type { CatalogNode, CheckDefinition } from '../../data/catalog/model.js';
-import { CERTIFICATE_CHECK_ID, SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
+import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { countOf } from './verdict.js';
 
 /** These follow other state at once, and have no result that could grow old. */
 const AGELESS_TYPES: readonly string[] = ['alias', 'maintenance'];
-/** These are about the agent, and would make a service without a check look checked. */
-const AGENT_CHECK_IDS: readonly string[] = [SERF_CHECK_ID, CERTIFICATE_CHECK_ID];
 
 /**
  * Says how old the results of checks can be. An agent sends a result only if it differs from the
@@ -29,7 +27,7 @@ export function checkAgeTexts(
     );
     const isByServers = node !== undefined && isProbed(node);
     for (const check of checks) {
-      if (AGENT_CHECK_IDS.includes(check.checkId) || AGELESS_TYPES.includes(check.type)) continue;
+      if (check.checkId === SERF_CHECK_ID || AGELESS_TYPES.includes(check.type)) continue;
       const intervalMs =
         hasAgent || isByServers ? parseGoDurationMs(check.interval) || check.probe.intervalMs : 0;
       (intervalMs > 0 ? timed : reported).add(check);

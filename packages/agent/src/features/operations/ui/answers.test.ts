@@ -7,14 +7,12 @@ import { allOf } from '../../../store/filtered.js';
 import type { State } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
-import { CERTIFICATE_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { checkTable, serviceTable } from '../../data/catalog/table.js';
 import { kvTable } from '../../data/kv/table.js';
-import { certificateHealth } from '../../mesh/authority/server/certificate-health.js';
 import { explainService } from '../explain/explain-service.js';
 import { countServices, judgeCounted } from './counted-services.js';
 import { uiCauses, uiChanges } from './endpoints.js';
-import { certificatesOf } from './expiring-certificates.js';
+import { expiringCertificates } from './expiring-certificates.js';
 import { uiInstanceSearch } from './instance-search.js';
 import type { Change, CriticalCause } from './messages.js';
 import { uiNode, uiNodes } from './nodes.js';
@@ -294,21 +292,19 @@ test('a node shows its own health, and only the instances that the caller may re
   });
 });
 
-test('expiring certificates are found in the output of their check, behind many valid ones', () => {
-  const valid = { name: 'certificate of service web', notBeforeMs: 0, notAfterMs: 1e9 };
-  const late = { name: 'tls.https.cert_file', notBeforeMs: 0, notAfterMs: 100_000 };
-  const expired = { name: 'root of services', notBeforeMs: 0, notAfterMs: 1000 };
-  const report = certificateHealth([...Array(20).fill(valid), late, expired], 90_000);
-  const log = new StateLog();
-  log.apply({
-    type: 'register',
-    node: { node: 'a', id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} },
-    skipNodeUpdate: false,
-    checks: [checkWith({ checkId: CERTIFICATE_CHECK_ID, ...report })],
-  });
-  expect(causesIn(log).flatMap(certificatesOf)).toEqual([
-    { Name: late.name, Expires: '1970-01-01T00:01:40.000Z', Nodes: ['a'] },
-    { Name: expired.name, Expires: '1970-01-01T00:00:01.000Z', Nodes: ['a'] },
+test('an expiring certificate is listed once, with all nodes that report it', () => {
+  const Expires = '2027-02-01T00:00:00.000Z';
+  const evidence = `tls.https.ca_file CN=a is valid until ${Expires}`;
+  const condition = { name: 'authority-expiring', subject: '', service: '', sinceWallMs: 1 };
+  expect(
+    expiringCertificates([
+      { ...condition, node: 'a', evidence },
+      { ...condition, node: 'b', evidence: `security_file is valid until ${Expires}; ${evidence}` },
+      { ...condition, node: 'c', evidence, name: 'cert-file-usage' },
+    ]),
+  ).toEqual([
+    { Name: 'tls.https.ca_file CN=a', Expires, Nodes: ['a', 'b'] },
+    { Name: 'security_file', Expires, Nodes: ['b'] },
   ]);
 });
 

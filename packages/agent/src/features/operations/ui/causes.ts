@@ -3,9 +3,7 @@ import { foldCase, tableKey } from '../../../store/byte-string.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import type { CheckStatus, HealthCheck } from '../../data/catalog/model.js';
-import { CERTIFICATE_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import { checkTable, serviceTable } from '../../data/catalog/table.js';
-import { lateLinesOf } from './expiring-certificates.js';
 import type { Causes, CriticalCause } from './messages.js';
 import { outputOf } from './short-instances.js';
 
@@ -110,14 +108,12 @@ function oncePerInstance(checks: readonly HealthCheck[]): readonly HealthCheck[]
 }
 
 function causeOf(check: HealthCheck): CriticalCause {
-  const { status, checkId, name, node, serviceName, output } = check;
+  const { status, checkId, name, node, serviceName } = check;
   return {
     status,
     checkId,
     checkName: name,
-    output: outputOf(
-      checkId === CERTIFICATE_CHECK_ID ? { ...check, output: lateLinesOf(output) } : check,
-    ),
+    output: outputOf(check),
     service: serviceName,
     nodes: [node],
     services: [],
@@ -137,12 +133,9 @@ function isOfFailedNode({ status, service }: CriticalCause): boolean {
 function sharedCauses(singles: readonly CriticalCause[]): CriticalCause[] {
   const byService = new Map<string, Map<string, Group>>();
   for (const cause of singles) {
-    const { service, checkId, checkName, output, nodes } = cause;
-    // Group the certificate warnings of different nodes only if their certificates expire at the
-    // same time.
-    const name = checkId === CERTIFICATE_CHECK_ID ? `${checkName}\n${output}` : checkName;
+    const { service, checkName, nodes } = cause;
     const byName = obtain(byService, foldCase(service), () => new Map());
-    const group = obtain(byName, name, () => ({
+    const group = obtain(byName, checkName, () => ({
       first: cause,
       nodes: new Set<string>(),
       count: 0,

@@ -1,29 +1,19 @@
 import type * as api from '@konsul/client/api';
-import { CERTIFICATE_CHECK_ID } from '../../data/catalog/reserved-names.js';
-import type { CriticalCause } from './messages.js';
+import { certificatesNamedBy } from '../../mesh/authority/server/certificate-conditions.js';
+import type { NodeCondition } from '../conditions/endpoints.js';
 
-/** A line of that check's output about a certificate that should have been renewed already. */
-const LATE_LINE = /^(.+) (?:has expired on|expires soon, on) (\S+)$/gm;
-
-/**
- * The lines of the check's output about certificates that have expired or expire soon. Returns the
- * whole output if it has no such line.
- */
-export function lateLinesOf(output: string): string {
-  return output.match(LATE_LINE)?.join('\n') ?? output;
-}
-
-/**
- * Extracts the expiring certificates from a cause's output. Returns none unless the cause is the
- * certificate check.
- */
-export function certificatesOf({
-  checkId,
-  output,
-  nodes,
-}: CriticalCause): readonly api.UiCertificate[] {
-  if (checkId !== CERTIFICATE_CHECK_ID) return [];
-  return [...output.matchAll(LATE_LINE)]
-    .map(([, Name = '', Expires = '']) => ({ Name, Expires, Nodes: nodes }))
-    .filter(({ Expires }) => Expires.endsWith('Z'));
+/** The certificates that agents report as expired or expiring, each with the nodes that use it. */
+export function expiringCertificates(
+  conditions: readonly NodeCondition[],
+): readonly api.UiCertificate[] {
+  const found = new Map<string, api.UiCertificate & { readonly Nodes: string[] }>();
+  for (const condition of conditions) {
+    for (const { name: Name, expires: Expires } of certificatesNamedBy(condition)) {
+      const key = `${Name} ${Expires}`;
+      const certificate = found.get(key) ?? { Name, Expires, Nodes: [] };
+      found.set(key, certificate);
+      certificate.Nodes.push(condition.node);
+    }
+  }
+  return [...found.values()];
 }

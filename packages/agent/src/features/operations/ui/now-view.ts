@@ -6,10 +6,11 @@ import { rolloutView } from '../../governance/rollouts/views.js';
 import { reachList } from '../../links/reach/endpoints.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
 import { autopilotState } from '../autopilot/endpoints.js';
+import { conditionsList } from '../conditions/endpoints.js';
 import { statusLeader } from '../operator/endpoints.js';
 import { serviceJudge } from './agent/judge-services.js';
 import { uiCauses, uiChanges, uiServices } from './endpoints.js';
-import { certificatesOf } from './expiring-certificates.js';
+import { expiringCertificates } from './expiring-certificates.js';
 import { uiOpinions } from './opinions.js';
 import { mapPart, part, partOptions } from './part-views.js';
 import { rolloutNews } from './rollout-news.js';
@@ -36,6 +37,7 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
   const options = partOptions(request, context.clock);
   const datacenter = request.datacenter || config.datacenter;
   const judging = serviceJudge(context, request.options);
+  const reporting = part(requester.serve(conditionsList, { name: datacenter }, options));
   const [leader, servers, causes, changes, reached, globalData, rollouts, services, members] =
     await Promise.all([
       part(requester.serve(statusLeader, {}, options)),
@@ -73,11 +75,9 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
       .map(({ service }) => service),
     Members: members,
     Causes: mapPart(causes, ({ value }) =>
-      value.causes
-        .filter((cause) => certificatesOf(cause).length === 0)
-        .map((cause) => causeView(cause, changes.Value ?? [])),
+      value.causes.map((cause) => causeView(cause, changes.Value ?? [])),
     ),
-    Certificates: (causes.Value?.value.causes ?? []).flatMap(certificatesOf),
+    Certificates: expiringCertificates((await reporting).Value?.conditions ?? []),
     Reached: mapPart(reached, (all) => all.map(routeView)),
     GlobalData: globalData,
     Rollouts: mapPart(rollouts, ({ value }) => rolloutNews(value, clock.wallMs()).map(rolloutView)),

@@ -1,10 +1,12 @@
+import type { Condition } from '../../../../telemetry/condition-kinds.js';
 import type { Conditions, Failure } from '../../../../telemetry/conditions.js';
 import type { ServedLeaf } from '../leaves/served-leaves.js';
-import type { UsedCertificate } from './certificates-in-use.js';
+import { NOTICE_RATIO, type UsedCertificate } from './certificates-in-use.js';
 
+const KINDS = ['cert-file', 'authority', 'service-root'] as const;
 const DAY_MS = 86_400_000;
-/** No end counts as near before this, however long the lifetime is. */
-export const NOTICE_MS_MAX: number = 30 * DAY_MS;
+/** All agents report their shared authority, so its end does not count as near for years. */
+const AUTHORITY_NOTICE_MS_MAX = 30 * DAY_MS;
 /** Replacing an authority takes several steps on every machine, even if its lifetime was short. */
 const AUTHORITY_NOTICE_MS_MIN = 7 * DAY_MS;
 
@@ -18,7 +20,7 @@ export function raiseCertificateConditions(
   nowMs: number,
 ): void {
   const { certificates, leaves } = used;
-  for (const kind of ['cert-file', 'authority', 'service-root'] as const) {
+  for (const kind of KINDS) {
     const near = certificates.filter(
       (one) => one.kind === kind && one.notAfterMs - nowMs < noticeMsOf(one),
     );
@@ -41,9 +43,11 @@ export function raiseCertificateConditions(
   conditions.replace('service-certificate-failing', unrenewed);
 }
 
-function noticeMsOf({ kind, notBeforeMs, notAfterMs }: UsedCertificate): number {
-  const noticeMs = Math.min(NOTICE_MS_MAX, (notAfterMs - notBeforeMs) / 5);
-  return kind === 'cert-file' ? noticeMs : Math.max(AUTHORITY_NOTICE_MS_MIN, noticeMs);
+function noticeMsOf({ kind, notBeforeMs, notAfterMs, noticeMsMin = 0 }: UsedCertificate): number {
+  const ofLifeMs = (notAfterMs - notBeforeMs) * NOTICE_RATIO;
+  if (kind === 'cert-file') return ofLifeMs;
+  const noticeMs = kind === 'authority' ? Math.min(AUTHORITY_NOTICE_MS_MAX, ofLifeMs) : ofLifeMs;
+  return Math.max(AUTHORITY_NOTICE_MS_MIN, noticeMs, noticeMsMin);
 }
 
 /** One failure stands for all files, since several keys often name the same certificate. */
@@ -52,4 +56,16 @@ function failuresOf(certificates: readonly UsedCertificate[]): readonly Failure[
     [name, subject ?? [], 'is valid until', new Date(notAfterMs).toISOString()].flat().join(' '),
   );
   return lines.length === 0 ? [] : [{ evidence: lines.join('; ') }];
+}
+
+/** The certificates whose end a condition reports; none for a condition of another kind. */
+export function certificatesNamedBy({
+  name,
+  evidence,
+}: Condition): readonly { readonly name: string; readonly expires: string }[] {
+  if (!KINDS.some((kind) => name.startsWith(`${kind}-expir`))) return [];
+  return Array.from(
+    evidence.matchAll(/(?:^|; )(.+?) is valid until (\S+Z)/g),
+    ([, name = '', expires = '']) => ({ name, expires }),
+  );
 }

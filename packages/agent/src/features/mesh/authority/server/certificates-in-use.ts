@@ -18,8 +18,8 @@ import type { ServedLeaf } from '../leaves/served-leaves.js';
 import { signerTable } from '../table.js';
 import { activeRoot } from '../trusted-roots.js';
 
-/** Lower than for other certificates, since a regular renewal may come with a tenth left. */
-const LEAF_LIFE_LEFT_RATIO_MIN = 0.05;
+/** A certificate is due for renewal once this fraction of its lifetime is left. */
+export const NOTICE_RATIO = 0.2;
 
 /**
  * A certificate in use: the agent presents it, signs with it, gives it to a service, or verifies
@@ -28,8 +28,8 @@ const LEAF_LIFE_LEFT_RATIO_MIN = 0.05;
 export interface UsedCertificate extends CertificateLife {
   /** The configuration key that names the certificate's file, or a description. */
   readonly name: string;
-  /** The check warns below this fraction of the lifetime. Default: a fifth. */
-  readonly leftRatioMin?: number;
+  /** Its end counts as near at least this long before. */
+  readonly noticeMsMin?: number;
   /** Decides how an operator replaces it. Absent if Konsul renews it, and reports failures there. */
   readonly kind?: 'cert-file' | 'authority' | 'service-root';
   /** Its subject, by which an operator finds it in the file. */
@@ -86,9 +86,12 @@ function presented(
   if (authority === undefined || lifeOf(authority).notAfterMs > leaf.notAfterMs) {
     return [{ ...leaf, isUnfitForCalls, ...(!isRenewed && { kind: 'cert-file' }) }];
   }
+  // The authority's condition stands for both certificates, so it begins no later than the own one's.
+  const ownNoticeAtMs = leaf.notAfterMs - (leaf.notAfterMs - leaf.notBeforeMs) * NOTICE_RATIO;
+  const noticeMsMin = isRenewed ? 0 : lifeOf(authority).notAfterMs - ownNoticeAtMs;
   return [
     { name, ...lifeOf(own), subject: subjectText(own), isUnfitForCalls },
-    { ...inFile(name, authority), name: `CA of ${name}`, kind: 'authority' },
+    { ...inFile(name, authority), name: `CA of ${name}`, kind: 'authority', noticeMsMin },
   ];
 }
 
@@ -152,7 +155,6 @@ export function authorityInUse(state: State): readonly UsedCertificate[] {
 export function leavesInUse(leaves: readonly ServedLeaf[]): readonly UsedCertificate[] {
   return leaves.map(({ service, notBeforeMs, notAfterMs }) => ({
     name: `certificate of service ${service}`,
-    leftRatioMin: LEAF_LIFE_LEFT_RATIO_MIN,
     report: (metrics, secondsLeft) =>
       metrics.gauge('leaf-certs.cert_expiry', secondsLeft, { service }),
     notBeforeMs,

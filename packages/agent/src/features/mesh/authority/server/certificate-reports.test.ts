@@ -6,43 +6,44 @@ import type { AgentConfig } from '../../../../config/agent-config.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { silentConditions } from '../../../../telemetry/conditions.js';
-import type { TtlReport } from '../../../data/catalog/local-services.js';
 import { stateSchema } from '../../../state-machine.js';
 import { activateRoot } from '../commands.js';
 import { ServedLeaves } from '../leaves/served-leaves.js';
-import { certificateHealth, reportCertificates } from './certificate-health.js';
+import { raiseCertificateConditions } from './certificate-conditions.js';
+import { reportCertificates } from './certificate-reports.js';
 
-const life = { name: 'tls.https.cert_file', notBeforeMs: 0, notAfterMs: 100_000 };
+const DAY_MS = 86_400_000;
 
-describe('the check of the certificates', () => {
+describe('the reports about certificates', () => {
   it.each([
-    [50_000, 'passing', 'expires on'],
-    [85_000, 'warning', 'expires soon, on'],
-    [100_000, 'warning', 'has expired on'],
-  ])('at %i of 100,000 ms is %s', (nowMs, status, words) => {
-    const report = certificateHealth([life], nowMs);
-    expect(report).toEqual({
-      status,
-      output: `tls.https.cert_file ${words} 1970-01-01T00:01:40.000Z`,
-    });
+    ['cert-file', 365, 74, []],
+    ['cert-file', 365, 72, ['cert-file-expiring']],
+    ['cert-file', 365, 0, ['cert-file-expired']],
+    ['service-root', 3650, 729, ['service-root-expiring']],
+    ['authority', 3650, 31, []],
+    ['authority', 3650, 29, ['authority-expiring']],
+  ] as const)('a %s for %i days with %i days left raises %j', (kind, days, left, expected) => {
+    const raised: string[] = [];
+    raiseCertificateConditions(
+      {
+        ...silentConditions,
+        replace: (name, failures) => raised.push(...failures.map(() => name)),
+      },
+      {
+        certificates: [{ name: 'a', kind, notBeforeMs: 0, notAfterMs: days * DAY_MS }],
+        leaves: [],
+      },
+      (days - left) * DAY_MS,
+    );
+    expect(raised).toEqual(expected);
   });
 
-  it.each([
-    [365, 'passing'],
-    [29, 'warning'],
-  ])('with %i days left of an authority for ten years is %s', (days, status) => {
-    const authority = { ...life, kind: 'authority', notAfterMs: 3650 * 86_400_000 } as const;
-    expect(certificateHealth([authority], (3650 - days) * 86_400_000).status).toBe(status);
-  });
-
-  it('covers the certificates of services and the authorities that sign them, while these are in use', async () => {
+  it('cover the certificates of services and the authorities that sign them, while these are in use', async () => {
     const clock = new VirtualClock();
     const startMs = clock.wallMs();
     const holder = new StateHolder(stateSchema);
     const servedLeaves = new ServedLeaves();
     const gauges = new Map<string, number>();
-    const checks = new Map<string, unknown>();
-    const reports: TtlReport[] = [];
     const role = { isReadyLeader: true, state: holder.state };
     const files = { certFile: undefined, caFile: undefined };
     const stop = reportCertificates({
@@ -52,11 +53,6 @@ describe('the check of the certificates', () => {
       } as unknown as AgentConfig,
       role,
       servedLeaves,
-      local: {
-        checks: () => checks as never,
-        registerCheck: async ({ id = '' }) => void checks.set(id, {}),
-        updateTtl: async (_id, report) => void reports.push(report),
-      },
       clock,
       rng: seededRng(1),
       logger: silentLogger,
@@ -74,7 +70,7 @@ describe('the check of the certificates', () => {
       await new Promise((resolve) => setImmediate(resolve));
     };
     await nextRound();
-    expect([reports, checks.size]).toEqual([[], 0]);
+    expect(gauges.size).toBe(0);
 
     const root = {
       ...{
@@ -97,18 +93,12 @@ describe('the check of the certificates', () => {
       'mesh.active-root-ca.expiry': 940,
       'mesh.active-signing-ca.expiry': 940,
     });
-    expect(reports.at(-1)?.status).toBe('warning');
-    expect(reports.at(-1)?.output).toMatch(
-      /^root of services expires on .*\ncertificate of service web expires soon, on [^\n]*$/,
-    );
 
-    // A service's certificate may be renewed as late as this, so the check must still pass.
     const wallMs = clock.wallMs() + 30_000;
     const due = { service: 'web', ...lifeFrom(wallMs - 900_000, 1_000_000) };
     servedLeaves.note(due, clock.nowMs());
     await nextRound();
     expect(gauges.get('leaf-certs.cert_expiry web')).toBe(100);
-    expect(reports.at(-1)?.status).toBe('passing');
 
     // Simulate that another server has become the leader, and that the service has stopped asking
     // for its certificate.
@@ -117,7 +107,6 @@ describe('the check of the certificates', () => {
     await nextRound();
     await nextRound();
     expect([...gauges.values()]).toEqual([Number.NaN, Number.NaN, Number.NaN]);
-    expect(reports.at(-1)).toEqual({ status: 'passing', output: '' });
     stop();
     expect(clock.pendingCount).toBe(0);
   });
