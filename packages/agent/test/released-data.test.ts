@@ -145,8 +145,8 @@ const recordedServers = ['federation', 'failover'].flatMap((part) =>
 );
 
 test('no recorded release is missing', () => {
-  expect(RELEASES.length).toBeGreaterThanOrEqual(12);
-  expect(releasesWith('federation').length).toBeGreaterThanOrEqual(11);
+  expect(RELEASES.length).toBeGreaterThanOrEqual(13);
+  expect(releasesWith('federation').length).toBeGreaterThanOrEqual(12);
   expect(recordedServers.length).toBeGreaterThanOrEqual(49);
 });
 

@@ -102,7 +102,7 @@ function textsTo(count: number): string[] {
 }
 
 test('no recorded release is missing', () => {
-  expect(RELEASES.length).toBeGreaterThanOrEqual(12);
+  expect(RELEASES.length).toBeGreaterThanOrEqual(13);
 });
 
 describe.each(RELEASES)('the data of %s', (release) => {

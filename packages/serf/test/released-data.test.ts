@@ -21,7 +21,7 @@ afterEach(async () => {
 });
 
 test('no recorded release is missing', () => {
-  expect(RELEASES.length).toBeGreaterThanOrEqual(12);
+  expect(RELEASES.length).toBeGreaterThanOrEqual(13);
 });
 
 describe.each(RELEASES)('the files of an agent of %s', (release) => {

@@ -11,7 +11,6 @@ import {
 } from '../../support/processes/agent-process.mjs';
 import { logFormatOf } from '../../support/processes/build-release.mjs';
 import { pathsOfAccess, writeAccess } from './access-filling.mjs';
-import { AGENTLESS } from './first-instance.mjs';
 import { reachSnapshot, SNAPSHOT_AFTER } from './record-agents.mjs';
 import { getInSync, recordServers, runCommand, TOKEN } from './record-federation.mjs';
 
@@ -20,7 +19,7 @@ const HOSTS = { dc1: '127.0.8.31', dc2: '127.0.8.32', dc3: '127.0.8.33' };
 
 function serverOf(datacenter, directory, format) {
   const tokens = { initial_management: TOKEN, agent: TOKEN, replication: TOKEN };
-  const agentless = { ...AGENTLESS.agentless, check_targets: ['10.1.0.0/16'] };
+  const agentless = { callers: ['127.0.0.1/32'], check_targets: ['10.1.0.0/16'] };
   return new AgentProcess({
     name: `${datacenter}-server`,
     host: HOSTS[datacenter],

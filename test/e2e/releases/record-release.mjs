@@ -15,6 +15,7 @@
 //   5472c7df8 release-0.8, the first with log format 9
 //   9093f7baa release-0.9, the first with log format 10
 //   c810ebf02 release-0.10
+//   1163f5f9e release-0.11
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -13,7 +13,7 @@ import { ownCheckout } from './agent-process.mjs';
 const cache = join(ownCheckout, 'node_modules/.cache/releases');
 
 /** The commit of the last release, which the tests of upgrades start from. */
-export const LAST_RELEASE = 'c810ebf02';
+export const LAST_RELEASE = '1163f5f9e';
 
 /** The newest log format that a checkout reads. The first release did not name its format. */
 export function logFormatOf(checkout) {

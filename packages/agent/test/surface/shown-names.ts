@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 
 /** The names that the user docs show: by entry point if imported, and else by package. */
 export interface ShownNames {
@@ -7,18 +6,18 @@ export interface ShownNames {
   readonly quoted: Readonly<Record<string, readonly string[]>>;
 }
 
-/** The pages on the HTTP API are left out: their names are fields of JSON. */
 const USER_DOCS = [
   'README.md',
-  ':(glob)packages/*/README.md',
+  'packages/*/README.md',
   'docs/packages.md',
-  'docs/guides',
-  'docs/reference',
-  'docs/troubleshooting',
-  'examples',
-  ':!docs/guides/upgrade.md',
-  ':!docs/reference/http*',
-  ':!examples/fixtures',
+  '{docs/guides,docs/reference,docs/troubleshooting,examples}/**/*.{md,js,cjs,mjs,ts,cts,mts}',
+];
+/** The names in the pages on the HTTP API are fields of JSON. */
+const LEFT_OUT = [
+  'docs/guides/upgrade.md',
+  'docs/reference/http*',
+  'examples/fixtures',
+  '**/node_modules',
 ];
 const IMPORT = /\{([^{}]*)\}\s*(?:from\s*|=\s*(?:await import|require)\()['"]@?konsul\/([\w./-]+)/g;
 const TYPE_IMPORT = /import\(['"]@?konsul\/([\w./-]+)['"]\)\.(\w+)/g;
@@ -31,12 +30,11 @@ export function shownNamesIn(checkout: string): ShownNames {
   const add = (names: Map<string, Set<string>>, entry: string, name: string): void => {
     names.set(entry, (names.get(entry) ?? new Set()).add(name));
   };
-  const listing = execFileSync('git', ['ls-files', ...USER_DOCS], { cwd: checkout });
-  for (const path of String(listing).match(/^.*\.(md|[cm]?[jt]s)$/gm) ?? []) {
+  for (const path of globSync(USER_DOCS, { cwd: checkout, exclude: LEFT_OUT }).sort()) {
     const text = readFileSync(`${checkout}/${path}`, 'utf8');
     for (const { entry, name } of importedNames(text)) add(imported, entry, name);
     if (!path.endsWith('.md')) continue;
-    const own = /^packages\/([^/]+)/.exec(path)?.[1];
+    const own = /^packages[\\/]([^\\/]+)/.exec(path)?.[1];
     const packages = new Set(text.match(/(?<=konsul\/)[a-z-]+/g));
     for (const word of wordsInBackquotes(text)) {
       if (own !== undefined) add(quoted, `@konsul/${own}`, word);
