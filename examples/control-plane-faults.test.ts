@@ -85,7 +85,7 @@ async function keepsPromises(seed: number, plan: AnyFaultPlan): Promise<void> {
   const pageFile = process.env['PAGE_FILE'] ?? 'failure.html';
   // The page must reach back to the write that a client misses at the end.
   const trace = { linesMax: 100_000 };
-  const options = { seed, defaults: '0.10', interceptsNodeApis: true, pageFile, trace } as const;
+  const options = { seed, interceptsNodeApis: true, pageFile, trace } as const;
   await runWorld(options, async (world) => {
     const addressesOf = (region: string) =>
       SERVERS.filter((server) => server.region === region).map(({ address }) => address);

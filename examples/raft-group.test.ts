@@ -46,7 +46,7 @@ class Deployment {
 
   constructor(seed: number) {
     const disk = { syncLatency: { type: 'uniform', minMs: 1, maxMs: 5 } } as const;
-    this.world = new World({ seed, defaults: '0.10', disk, tracesNetwork: false });
+    this.world = new World({ seed, disk, tracesNetwork: false });
     for (const node of nodes) this.#add(node, nodes);
     this.#add('x', ['x']);
   }

@@ -34,20 +34,14 @@ class Pair {
     const retry_join_wan = [dc1, dc2].map((datacenter) => datacenter.hostOf(1));
     [this.own, this.old] = [dc1, dc2].map((datacenter) => {
       const config = { bootstrap_expect: 1, retry_join_wan, retry_interval_wan: '1s' };
-      // The agent reads `global_data` from this object at each start.
-      const globalData = {};
-      const agent = datacenter.newAgent('server', 1, { ...config, global_data: globalData });
-      return Object.assign(fleet.callerAt(agent), { name: datacenter.name, globalData });
+      const agent = datacenter.newAgent('server', 1, config);
+      return Object.assign(fleet.callerAt(agent), { name: datacenter.name });
     });
   }
 
   /** Starts dc1 with the program of a checkout, and dc2 with the release. dc1 is the primary. */
   async found(checkout) {
     const { own, old } = this;
-    // A federation without the mark, which the upgraded primary must set.
-    if (checkout === this.release) {
-      for (const side of [own, old]) side.globalData.primary_executes = 'off';
-    }
     await Promise.all([own.agent.start(checkout), old.agent.start(this.release)]);
     await this.#until('dc1 founds the federation', () => own.ok(`PUT ${FEDERATION}/found`), own);
     await this.#until('dc2 joins it', () => old.ok(`PUT ${FEDERATION}/join?name=dc1`), old);
@@ -65,7 +59,6 @@ class Pair {
   async restartOwn(checkout) {
     const { Primary } = await this.own.get(FEDERATION);
     await this.own.agent.stop();
-    delete this.own.globalData.primary_executes;
     await this.own.agent.start(checkout);
     await this.settles(Primary === 'dc1' ? this.own : this.old);
   }
@@ -75,13 +68,6 @@ class Pair {
     const { Epoch } = await present.get(FEDERATION);
     await present.ok(`PUT ${FEDERATION}/switch?name=${next.name}&epoch=${Epoch}`);
     await this.settles(next);
-  }
-
-  /** Waits until the upgraded side has its writes executed by the primary, or plans them itself. */
-  async executes(isExecuting) {
-    const check = async () =>
-      assert.equal((await this.own.get('global/usage')).PrimaryExecutes, isExecuting);
-    await eventually(`PrimaryExecutes is ${isExecuting}`, check, WAIT_MS_MAX);
   }
 
   async settles(primary) {
@@ -133,10 +119,9 @@ if (isInOwnNetwork()) {
   await play(release, {
     founder: release,
     steps: {
-      'an upgraded primary': (pair) => pair.restartOwn(ownCheckout).then(() => pair.executes(true)),
-      [`a primary of ${from}`]: (pair) => pair.switchTo(pair.old).then(() => pair.executes(false)),
-      'the upgraded primary again': (pair) =>
-        pair.switchTo(pair.own).then(() => pair.executes(true)),
+      'an upgraded primary': (pair) => pair.restartOwn(ownCheckout),
+      [`a primary of ${from}`]: (pair) => pair.switchTo(pair.old),
+      'the upgraded primary again': (pair) => pair.switchTo(pair.own),
       [`it goes back to ${from}`]: (pair) => pair.restartOwn(release),
       'it is upgraded again': (pair) => pair.restartOwn(ownCheckout),
     },

@@ -76,8 +76,7 @@ async function assertOldRootIsRefused(directory, token, file) {
 
 async function run(directory, release) {
   const read = (name) => JSON.parse(readFileSync(join(directory, name), 'utf8'));
-  // Releases up to 0.10 lack -shared, and write the shared files without it.
-  const init = 'konsul secure init -shared || konsul secure init';
+  const init = 'konsul secure init -shared';
   const token = tokenIn(await (await shellIn(directory, release)).type(init));
   const { env, type } = await shellIn(directory);
   env.CONSUL_HTTP_TOKEN = token;

@@ -1,4 +1,4 @@
-// Tries an upgrade that skips 0.10, and then a restart of all servers from their old data, beside one
+// Tries an upgrade that skips 0.11, and then a restart of all servers from their old data, beside one
 // forgotten client agent of the old release:
 //   npm run e2e -- skipped-upgrade [--from COMMIT]
 // Ends with 1 when a check fails.
@@ -10,12 +10,12 @@ import { builtRelease } from '../support/processes/build-release.mjs';
 import { ip, isInOwnNetwork } from '../support/processes/separate-network.mjs';
 import { konsul, log, runScript } from './rollouts/script.mjs';
 
-const RELEASE_0_9 = '9093f7baa';
+const RELEASE_0_10 = 'c810ebf02';
 const HOSTS = ['127.0.28.1', '127.0.28.2', '127.0.28.3'];
 /** Gossip would declare a refused member failed within this time. */
 const WATCH_MS = 20_000;
 
-const options = { from: { type: 'string', default: RELEASE_0_9 } };
+const options = { from: { type: 'string', default: RELEASE_0_10 } };
 const { from } = parseArgs({ options, strict: false }).values;
 // Build the release before entering the isolated network, since the build may need downloads.
 const release = await builtRelease(from, log);
@@ -54,7 +54,7 @@ async function test(directory) {
     await eventually('the upgraded server ends', () => assert(first.hasFailed), 30_000);
     assert.equal(await first.stop(), 1);
   }
-  const refusal = /.*skips release 0.10.*server-2 runs 0\..*/.exec(await first.logTail());
+  const refusal = /.*skips release 0.11.*server-2 runs 0\..*/.exec(await first.logTail());
   assert(refusal, await first.logTail());
   log(refusal[0]);
   await first.start(release);

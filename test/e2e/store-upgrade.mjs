@@ -1,6 +1,6 @@
 // Under load, upgrades a store of the last release member by member, rolls it back, and upgrades
-// it again. With `--version 1`, the store begins at that version, and the upgrade moves it:
-//   npm run e2e -- store-upgrade [--from COMMIT] [--version 1]
+// it again:
+//   npm run e2e -- store-upgrade [--from COMMIT]
 // Ends with 1 when a call fails, or an answered one is lost or counts twice.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
@@ -13,9 +13,8 @@ import { log, withMembers } from './store/members.mjs';
 const ANSWERS_PER_STEP = 5;
 const AWAITED_TYPES = ['set', 'transaction', 'lock', 'add'];
 
-const flags = { from: { type: 'string', default: LAST_RELEASE }, version: { type: 'string' } };
-const { from, version } = parseArgs({ options: flags, strict: false }).values;
-const isVersion1 = version === '1';
+const flags = { from: { type: 'string', default: LAST_RELEASE } };
+const { from } = parseArgs({ options: flags, strict: false }).values;
 // Build the release before entering the isolated network, since the build may need downloads.
 const release = await builtRelease(from, log);
 const notes = [];
@@ -86,17 +85,7 @@ async function roll(members, checkout) {
   for (const member of members) await replace(members, member, checkout);
 }
 
-async function upgradeVersion1(members) {
-  const [last, ...others] = members;
-  for (const member of others) await replace(members, member, ownCheckout);
-  await expectVersion(members, 1);
-  log('the store keeps version 1 beside a member that asks for it');
-  await replace(members, last, ownCheckout);
-  await eventually('the store has moved', () => expectVersion(members, 2));
-  log('moved to version 2');
-}
-
-async function upgradeVersion2(members) {
+async function upgrade(members) {
   const steps = { upgraded: ownCheckout, 'rolled back': release, 'upgraded again': ownCheckout };
   for (const [title, checkout] of Object.entries(steps)) {
     await roll(members, checkout);
@@ -109,13 +98,11 @@ async function test(members) {
   const [first] = members;
   for (const member of members)
     member.onNote = (note) => notes.push({ member: member.name, ...note });
-  await Promise.all(
-    members.map((member) => member.start(release, isVersion1 ? { version: 1 } : {})),
-  );
+  await Promise.all(members.map((member) => member.start(release)));
   await Promise.all(members.map((member) => member.run('startLoad')));
   await awaitAnswers(members);
   log(`three members of ${from} have founded a store`);
-  await (isVersion1 ? upgradeVersion1(members) : upgradeVersion2(members));
+  await upgrade(members);
 
   await Promise.all(members.map((member) => member.run('stopLoad')));
   assert.deepEqual(ofType('failure'), []);

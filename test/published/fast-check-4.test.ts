@@ -1,4 +1,4 @@
-// The checkout has fast-check 5, and programs written for release 0.10 may have version 4. The
+// The checkout has fast-check 5, and users' programs may have version 4. The
 // arbitraries take the module as an argument, so it can lie in any folder.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -73,7 +73,6 @@ const TESTS = [
   ['large-values', 3, 'how soon a leader is replaced when values are large'],
   ['long-life', 2, 'a service outlives ten tokens, restarts of its agent and a hanging peer'],
   ['many-tokens', 2, '40,000 tokens with one large policy read from agents with small heaps'],
-  ['declared-upgrade', 2, 'a hub gets area blocks during its upgrade, and is rolled back'],
   ['mixed-hub', 3, 'a hub of the last release with new spokes, and the reverse'],
   ['mixed-federation', 2, 'global writes in a federation of this checkout and the last release'],
   ['mixed-calls', 1, 'client agents and servers of two releases, while a follower lags'],
@@ -114,7 +113,7 @@ const TESTS = [
   [
     'skipped-upgrade',
     2,
-    'an upgrade from 0.9 stops at its first server, and a restart of all works',
+    'an upgrade from 0.10 stops at its first server, and a restart of all works',
   ],
   ['slow-leader', 6, 'a leader with a slow link or recurring pauses, also beside the last release'],
   ['slow-machines', 7, 'three servers at the defaults, on slow disks, paused and starved'],

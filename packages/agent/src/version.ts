@@ -4,7 +4,7 @@ import manifest from '../package.json' with { type: 'json' };
 export const VERSION: string = manifest.version;
 
 /** The oldest release whose agents run beside this one, as `MAJOR.MINOR`. */
-export const OLDEST_PEER_RELEASE = '0.10';
+export const OLDEST_PEER_RELEASE = '0.11';
 
 /**
  * The Consul release whose API this agent implements. Answers report it wherever clients look for

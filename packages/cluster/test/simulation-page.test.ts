@@ -8,7 +8,7 @@ import { silentLogger, startCluster } from '../src/index.js';
 const HOSTS = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 
 test("the simulator's page hides the periodic calls, but not their failures", async () => {
-  const world = new World({ seed: 1, defaults: '0.10' });
+  const world = new World({ seed: 1 });
   const folder = mkdtempSync(join(tmpdir(), 'konsul-page-'));
   onTestFinished(() => world.close().finally(() => rmSync(folder, { recursive: true })));
   const submits: (() => Promise<number>)[] = [];

@@ -32,7 +32,7 @@ export type Fault =
   | { readonly type: 'pause'; readonly node: string }
   /**
    * The node goes down, and starts again when the fault ends. No fault starts a
-   * program that has exited with 0. With `'0.10'`, the crash of a program in a plan may wait for half of its
+   * program that has exited with 0. The crash of a program in a plan may wait for half of its
    * duration, in order to fall into a synchronous file call.
    */
   | { readonly type: 'crash'; readonly node: string; readonly how: CrashType }

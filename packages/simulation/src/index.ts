@@ -100,4 +100,4 @@ export { VirtualDisk } from './virtual-disk.js';
 export type { Checker } from './world.js';
 export { World } from './world.js';
 export type { CrashOptions, CrashType } from './world-node.js';
-export type { WorldDefaults, WorldOptions } from './world-options.js';
+export type { WorldOptions } from './world-options.js';

@@ -6,7 +6,7 @@ import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { World, type WorldOptions, writePage } from './index.js';
+import { World, writePage } from './index.js';
 
 const HOST = '127.0.0.1';
 /** As a CommonJS module takes them when it loads. */
@@ -106,12 +106,4 @@ it('interceptsNodeApis alone keeps the real disk safe, and loses a file that was
     survivors.add(world.disk('a').readdir().includes('note'));
   }
   expect([survivors.has(false), contentOf(folder)]).toEqual([true, ['db real']]);
-});
-
-it("accepts defaults: '0.10', and refuses those of earlier releases", () => {
-  expect(new World({ seed: 1, defaults: '0.10' }).defaults).toBe('0.10');
-  for (const defaults of ['0.8', '0.9', 0.1]) {
-    const options = { seed: 1, defaults } as WorldOptions;
-    expect(() => new World(options)).toThrow("defaults must be left out, or '0.10'");
-  }
 });

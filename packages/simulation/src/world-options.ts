@@ -5,14 +5,9 @@ import type { MemoryNetworkOptions, NetworkEvent } from './network-options.js';
 import { refuseOption } from './simulation-error.js';
 import type { TraceOptions } from './trace.js';
 
-/** The release that has last changed the behaviour of a world. */
-export type WorldDefaults = '0.10';
-
 export interface WorldOptions {
   /** Determines everything that happens in the run. */
   readonly seed: number;
-  /** Has no effect: every world behaves as one with `'0.10'`. */
-  readonly defaults?: WorldDefaults | undefined;
   /** Options of every link, unless overridden. */
   readonly link?: LinkOptions;
   /** Limits of the network. */
@@ -76,7 +71,6 @@ export const LINK_RULES: OptionRules<LinkOptions> = {
 const RULES: OptionRules<WorldOptions> = {
   required: { seed: option.integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER) },
   optional: {
-    defaults: option.rule("left out, or '0.10'", (release) => release === '0.10'),
     link: nestedOptions(LINK_RULES),
     network: nestedOptions<WorldNetworkOptions>({
       required: {},

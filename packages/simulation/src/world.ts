@@ -24,7 +24,7 @@ import { WorldLinks } from './world-links.js';
 import { createWorldNetwork } from './world-network.js';
 import { type CrashOptions, WorldNode } from './world-node.js';
 import { WorldNodes } from './world-nodes.js';
-import { checkWorldOptions, type WorldDefaults, type WorldOptions } from './world-options.js';
+import { checkWorldOptions, type WorldOptions } from './world-options.js';
 import { WorldRunner } from './world-runner.js';
 import { WorldVerdict } from './world-verdict.js';
 
@@ -46,7 +46,6 @@ const NODE_NAME = /^[^\s|>/*]+$/;
  */
 export class World {
   readonly seed: number;
-  readonly defaults: WorldDefaults = '0.10';
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly dns: SimulatedDns = new SimulatedDns((name) => this.#nodes.runningAt(name));

@@ -128,11 +128,9 @@ export function addressOf(network, number) {
   return `${network}.${Math.floor(number / 250)}.${(number % 250) + 1}`;
 }
 
-/** Releases up to 0.10 lack `-shared`, and write the shared files without it. */
 function writeSharedFiles(command, cwd) {
   const [program, ...words] = command.split(' ');
-  const init = (...flags) => execFileSync(program, [...words, 'secure', 'init', ...flags], { cwd });
-  init(...(init('-help').includes('-shared') ? ['-shared'] : []));
+  execFileSync(program, [...words, 'secure', 'init', '-shared'], { cwd });
 }
 
 /** Starts and fills a fleet, runs `use` with it, and kills its agents afterwards. */

@@ -138,7 +138,7 @@ export class AgentProcess {
     const words = [`-node=${name}`, `-bind=${host}`, `-client=${clientHost}`, ...flags];
     const files = [`-config-file=${this.#writeConfig(more)}`, `-data-dir=${this.dataDirectory}`];
     const line = [...entry, ...program, 'agent', ...words, ...files];
-    // A server may run beyond loopback without TLS. Consul and 0.10 would refuse the setting.
+    // A server may run beyond loopback without TLS. Consul would refuse the setting.
     const env = { ...process.env, KONSUL_INSECURE: 'true' };
     this.#child = startCommand(line, this.logPath, { env });
     this.#isWanted = true;

@@ -4,10 +4,10 @@ import type { PoolMember } from './gossip/pool-member.js';
 import { judgeUpgrade, oldReleaseOf } from './upgrade-rule.js';
 
 test.each([
-  [{ build: '0.9.0:', konsul: '1' }, '0.9.0'],
+  [{ build: '0.10.0:', konsul: '1' }, '0.10.0'],
   [{ build: '0.3.0:' }, '0.3.0'],
   [{ build: '0.0.0:' }, '0.0.0'],
-  [{ build: '0.10.0:', konsul: '1' }, undefined],
+  [{ build: '0.11.0:', konsul: '1' }, undefined],
   [{ build: '1.0.0:', konsul: '1' }, undefined],
   [{ build: '0.0.0-dev:', konsul: '1' }, undefined],
   [{ build: 'main:', konsul: '1' }, undefined],
@@ -19,9 +19,9 @@ test.each([
 });
 
 const old = (name: string, parts?: Partial<PoolMember>) =>
-  serverMember(name, { build: '0.9.0' }, parts);
-const current = (name: string, parts?: Partial<PoolMember>) =>
   serverMember(name, { build: '0.10.0' }, parts);
+const current = (name: string, parts?: Partial<PoolMember>) =>
+  serverMember(name, { build: '0.11.0' }, parts);
 const listed = (names: string) => [...names].map((name) => ({ id: `id-${name}`, address: name }));
 
 test.each([
@@ -36,7 +36,7 @@ test.each([
   ['half of the voters', { voters: 'abcd', servers: [current('b')] }, 'undecided'],
   ['none of its read replicas yet', { voters: 'a', learners: 'b' }, 'undecided'],
   ['none of its read replicas', { voters: 'a', learners: 'b', isStarting: false }, 'passed'],
-  ['servers of 0.10', { servers: [current('b'), current('c')] }, 'passed'],
+  ['servers of 0.11', { servers: [current('b'), current('c')] }, 'passed'],
   ['a majority', { servers: [current('b'), old('c', { status: 'failed' })] }, 'passed'],
   [
     'an old server that leaves',
@@ -48,7 +48,7 @@ test.each([
   ['its own former entry', { voters: 'a', servers: [old('a')] }, 'passed'],
   [
     'an old server of another datacenter',
-    { voters: 'a', servers: [serverMember('x', { build: '0.9.0', datacenter: 'dc2' })] },
+    { voters: 'a', servers: [serverMember('x', { build: '0.10.0', datacenter: 'dc2' })] },
     'passed',
   ],
 ])('the upgrade of a server that meets %s', (_, given, type) => {

@@ -3,7 +3,7 @@ import type { AgentConfig } from './agent-config.js';
 import type { Findings } from './findings.js';
 import type { ConfigInputs } from './load-config.js';
 
-/** Acts like `insecure = true`. Consul and release 0.10 refuse that key, but ignore the variable. */
+/** Acts like `insecure = true`. Consul refuses that key, but ignores the variable. */
 const INSECURE_VARIABLE = 'KONSUL_INSECURE';
 
 /** The steps that secure a running cluster, and the reason to take them in order. */

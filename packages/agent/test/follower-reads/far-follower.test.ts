@@ -170,7 +170,7 @@ describe.each(SEEDS)('with seed %i', (seed) => {
     },
   );
 
-  test('a follower that alone is 1.5 s away stops serving, which moves agents of 0.10', async () => {
+  test('a follower that alone is 1.5 s away stops serving', async () => {
     await inScene(
       seed,
       async ({ far, near, leader, slow, sleep }) => {

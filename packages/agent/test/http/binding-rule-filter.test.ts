@@ -39,10 +39,3 @@ test('a server sends only the binding rules of the wanted method', async () => {
   expect(await listed()).toMatchObject([{ AuthMethod: 'Ci' }]);
   expect(sentCount).toBe(1);
 });
-
-test('the list is right if a server of 0.10 sends all rules', async () => {
-  const old = vi.spyOn(bindingRuleList, 'read');
-  old.mockImplementation((state, _query, watch) => read(state, { id: '', name: '' }, watch));
-  expect(await listed()).toMatchObject([{ AuthMethod: 'Ci' }]);
-  expect(old).toHaveBeenCalled();
-});

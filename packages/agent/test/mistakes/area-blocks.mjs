@@ -32,7 +32,7 @@ export const mistakes = [
     test,
   },
   {
-    name: 'a server of 0.10 confirms every block',
+    name: 'a server whose call fails confirms every block',
     file: `${AREAS}/server/block-agreement.ts`,
     text: '.catch(() => new Uint8Array(0))',
     replacement: '.catch(() => body)',

@@ -35,7 +35,7 @@ const TENANT = [blockOf('dc2', { isTenant: true })];
 
 type Blocks = readonly AreaSettings[];
 /** The blocks of another server, or the reason why it gives no answer. */
-type Other = Blocks | 'release 0.10' | 'silent';
+type Other = Blocks | 'failing' | 'silent';
 
 /** The leader of four servers, of which the last always has the leader's blocks. By default, that one does not vote. */
 function startLeader(holder = new Datacenter(), voterIds = ['s0', 's1', 's2']) {
@@ -44,7 +44,7 @@ function startLeader(holder = new Datacenter(), voterIds = ['s0', 's1', 's2']) {
   let files: readonly Other[] = [];
   const call = vi.fn(async ({ port }: { port: number }, _: string, body: Uint8Array) => {
     const areas = files[port] ?? context.config.areas;
-    if (areas === 'release 0.10') throw new Error('unknown method');
+    if (areas === 'failing') throw new Error('the call failed');
     if (areas === 'silent') return await new Promise<never>(() => undefined);
     const [, confirm] = confirmMethod({ context: holder.context({ areas }) } as never);
     return await confirm({ peer: { datacenter: 'dc1' } } as never, body);
@@ -95,7 +95,7 @@ describe('the leader applies its block', () => {
     ['a key more', [blockOf('dc2', { relayTo: ['dc3', 'dc4'], hasTokenInOverviews: false })]],
     ['an address more', [blockOf('dc2', { relayTo: ['dc3', 'dc4'], retryJoin: ['old'] })]],
     ['no block', []],
-    ['release 0.10', 'release 0.10'],
+    ['failing', 'failing'],
     ['no answer', 'silent'],
   ])('only once most voters have it, and not beside %s', async (_, other) => {
     const { reload, area, evidence } = startLeader();

@@ -91,8 +91,8 @@ function isReady({ federation }: Site, name: string): Promise<boolean> {
     );
 }
 
-test('the first server of an upgrade that skips 0.10 stops at each start, and is never ready', async () => {
-  await inSite('0.9.0', async (site) => {
+test('the first server of an upgrade that skips 0.11 stops at each start, and is never ready', async () => {
+  await inSite('0.10.0', async (site) => {
     site.stop(FIRST);
     await site.upgrade(FIRST);
     await site.until(async () => {
@@ -100,15 +100,15 @@ test('the first server of an upgrade that skips 0.10 stops at each start, and is
       return site.exitsOf(FIRST).length === 2;
     });
     expect([FIRST, SECOND, THIRD, CLIENT].map(site.exitsOf)).toEqual([[1, 1], [], [], []]);
-    expect(site.log.find((line) => line.includes('skips release 0.10'))).toMatch(
-      /dc1-server2 runs 0.9.0, dc1-server3 runs 0.9.0.*to 0.10 first. Or stop all agents/,
+    expect(site.log.find((line) => line.includes('skips release 0.11'))).toMatch(
+      /dc1-server2 runs 0.10.0, dc1-server3 runs 0.10.0.*to 0.11 first. Or stop all agents/,
     );
     await site.writes();
   });
 });
 
 test('a start and a restart without the other servers settle nothing', async () => {
-  await inSite('0.9.0', async (site) => {
+  await inSite('0.10.0', async (site) => {
     site.stop(...SERVERS);
     await site.upgrade(FIRST);
     await site.federation.sleep(30_000);
@@ -122,7 +122,7 @@ test('a start and a restart without the other servers settle nothing', async () 
 });
 
 test('servers that start from old data run on, although gossip still lists the others as old', async () => {
-  await inSite('0.9.0', async (site) => {
+  await inSite('0.10.0', async (site) => {
     site.stop(...SERVERS);
     await Promise.all([FIRST, SECOND].map(site.upgrade));
     await site.until(async () => (await isReady(site, FIRST)) && (await isReady(site, SECOND)));
@@ -139,7 +139,7 @@ test('servers that start from old data run on, although gossip still lists the o
     const notesFor = async (token: string) =>
       (await site.dc1.as(token).ok<api.Explanation>('GET internal/explain/dc1')).Notes;
     expect(await notesFor(site.federation.token)).toMatchObject([
-      { Cause: 'release-too-old', Evidence: ['release 0.9.0 runs on dc1-client1, dc1-server3'] },
+      { Cause: 'release-too-old', Evidence: ['release 0.10.0 runs on dc1-client1, dc1-server3'] },
     ]);
     const Rules = 'operator = "read"\nnode "dc1-client1" { policy = "read" }';
     await site.dc1.ok('PUT acl/policy', { Name: 'narrow', Rules });
@@ -147,13 +147,13 @@ test('servers that start from old data run on, although gossip still lists the o
       Policies: [{ Name: 'narrow' }],
     });
     expect(await notesFor(narrow.SecretID)).toMatchObject([
-      { Evidence: ['release 0.9.0 runs on dc1-client1'] },
+      { Evidence: ['release 0.10.0 runs on dc1-client1'] },
     ]);
   });
 });
 
-test('a rolling upgrade from 0.10 stops no server', async () => {
-  await inSite('0.10.0', async (site) => {
+test('a rolling upgrade from 0.11 stops no server', async () => {
+  await inSite('0.11.0', async (site) => {
     for (const name of SERVERS) {
       site.stop(name);
       await site.upgrade(name);

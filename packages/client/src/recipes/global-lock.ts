@@ -6,13 +6,8 @@ import type { Lease } from './lease.js';
 
 const GLOBAL_PREFIX = 'global/';
 
-/** The answers of a datacenter that stands alone, of Consul, and of a server of 0.10 that has not heard all others. */
-const WITHOUT_GLOBAL_LOCKS: readonly ApiErrorCode[] = [
-  'NOT_FEDERATED',
-  'NOT_FOUND',
-  'UNSUPPORTED',
-  'UPGRADE_REQUIRED',
-];
+/** The answers of a datacenter that stands alone, and of Consul. */
+const WITHOUT_GLOBAL_LOCKS: readonly ApiErrorCode[] = ['NOT_FEDERATED', 'NOT_FOUND', 'UNSUPPORTED'];
 
 type Limits = CallLimits & { readonly signal?: AbortSignal };
 

@@ -174,7 +174,7 @@ function namesOf(env: Context['env']): ClusterCertificates['names'] {
   if (text) return text === 'any' ? text : text.split(/[\s,]+/).filter((name) => name !== '');
   throw new CommandError(
     `${NAMES_VARIABLE} is missing. Set ${NAMES_VARIABLE}=shop.example.com, with the DNS names in the certificates of all members and clients. ` +
-      `Or set ${NAMES_VARIABLE}=any to accept every certificate of the CA, as in 0.10`,
+      `Or set ${NAMES_VARIABLE}=any to accept every certificate of the CA`,
   );
 }
 

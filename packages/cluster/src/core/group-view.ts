@@ -100,10 +100,7 @@ export interface Report {
   readonly appliedIndex: number;
   /** Its replica is known to differ from the one that counts. */
   readonly differs: boolean;
-  /**
-   * The reason why its replica, whose outcomes differ, cannot be repaired; otherwise null. Release 0.10
-   * sends no samples of an image to a server that leaves the field out.
-   */
+  /** The reason why its replica, whose outcomes differ, cannot be repaired; otherwise null. */
   readonly unrepaired: string | null;
   /** Only from a leader that refuses the outcomes of its replay: the value of `recover` that accepts them. */
   readonly refusedReplay?: { readonly value: string; readonly isOnDisk: boolean } | undefined;

@@ -93,8 +93,6 @@ export interface Member {
   readonly isCopy?: boolean | undefined;
   /** With a server in the store: the newest version of its commands that it applies. */
   readonly storeVersion?: number | undefined;
-  /** It runs release 0.10 with the option `version: 1`, so no member may move the store. */
-  readonly pinsVersion?: boolean | undefined;
   /** Its program has turned the typed codec on. */
   readonly isTyped?: boolean;
   /** It runs `konsul-cluster serve`, so it owns no keys, has no methods, and never calls `replicate`. */

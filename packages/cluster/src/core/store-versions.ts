@@ -8,13 +8,6 @@ export function olderServers(view: GroupView, version: number): string[] {
     .map((id) => nameOf(view, id));
 }
 
-/** The names of the other servers that run release 0.10 with the option `version: 1`. */
-export function pinningServers(view: GroupView): string[] {
-  return otherServers(view)
-    .filter((id) => view.servers.get(id)?.pinsVersion === true)
-    .map((id) => nameOf(view, id));
-}
-
 /** A server of the configuration counts even while it is down, and a living one even before it is added. */
 function otherServers({ own, log, servers }: GroupView): string[] {
   const living = [...servers].filter(([, member]) => isAlive(member)).map(([id]) => id);

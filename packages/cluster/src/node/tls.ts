@@ -25,10 +25,10 @@ const SALT = 'konsul cluster 1';
 
 const NAMES_MISSING =
   "tls.names is missing. Add names: ['shop.example.com'], with the DNS names in the certificates of all members and clients. " +
-  "Or add names: 'any', so that every certificate of the CA may join, as in 0.10";
+  "Or add names: 'any', so that every certificate of the CA may join";
 const PEER_NAMES_MISSING =
   "tls verifies no names. In createTlsCredentials, add peerNames: ['shop.example.com'], with the DNS names in the certificates of all members and clients. " +
-  "Or add peerNames: 'any', so that every certificate of the CA may join, as in 0.10";
+  "Or add peerNames: 'any', so that every certificate of the CA may join";
 
 const CERTIFICATE_RULES: OptionRules<ClusterCertificates> = {
   required: {

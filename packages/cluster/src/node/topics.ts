@@ -38,8 +38,6 @@ import { Changes } from './waiting.js';
 const METHOD = `${OWN_PREFIX}topic`;
 const SEND_TIMEOUT_MS = 5_000;
 const FLUSH_MS = 3_000;
-/** The answer to a batch. Release 0.10 opens no stream to a member that answers with nothing. */
-const TAKES_STREAMS = Uint8Array.of(1);
 const NAME_RULE = shortText(256);
 const SUBSCRIBE_RULES = { required: {}, optional: { onGap: option.callback } };
 
@@ -226,7 +224,7 @@ export class Topics {
       return links.call(receiver, METHOD, body, { timeoutMs: SEND_TIMEOUT_MS }).catch(passOn);
     }
     this.#take(from, batch);
-    return TAKES_STREAMS;
+    return new Uint8Array();
   }
 
   /** Delivers before the answer or the receipt, so that a slow subscriber makes its senders wait. */

@@ -44,8 +44,7 @@ export interface RateLimitStore {
 }
 
 const NO_NAME =
-  "rateLimitStore needs the option name, since limiters with one name and one window share their counts. Give each limiter its own, such as name: 'logins'. " +
-  "The counts of release 0.10 are under name: 'limits'";
+  "rateLimitStore needs the option name, since limiters with one name and one window share their counts. Give each limiter its own, such as name: 'logins'";
 
 const RULES: OptionRules<Partial<RateLimitStoreOptions>> = {
   required: {},

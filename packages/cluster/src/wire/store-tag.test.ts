@@ -46,10 +46,6 @@ test('the tags of a copy give its part back', () => {
   });
 });
 
-test('the pin of release 0.10 is read', () => {
-  expect(decodeStoreTag({ store: '2,sabcdef,1,3,2,0,sabcdef,,,1' }).pinsVersion).toBe(true);
-});
-
 test('every member announces its release, with or without a server', () => {
   const [major, minor] = manifest.version.split('.');
   for (const server of [undefined, oldServer('state', 3)])

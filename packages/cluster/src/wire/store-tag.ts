@@ -6,7 +6,7 @@ import type { GroupPart } from './tags.js';
 // and later releases may append some. The first is the newest version of commands that the server
 // can apply, so that members can hold newer commands back until all servers know them.
 // The tag is empty once the server has stopped. A copy has its fields in a tag `copy`, beside an empty one.
-// A tenth field of 1 is the option `version: 1` of release 0.10, so a new field takes the eleventh place.
+// Release 0.11 takes a tenth field of 1 as a veto against newer commands, so a new field takes the eleventh place.
 
 export function encodeStoreTag(part: GroupPart, version: number): Tags {
   const text = encodeFields(part, version);
@@ -38,8 +38,7 @@ function encodeFields({ server, hasWatchers }: GroupPart, version: number): stri
 function decodeFields(store: string | undefined): GroupPart {
   if (!store)
     return { server: undefined, failedAt: undefined, hasWatchers: false, hasStopped: store === '' };
-  const [, id = '', starts, expect, stage, watchers, group, backup, recovery, pin] =
-    store.split(',');
+  const [, id = '', starts, expect, stage, watchers, group, backup, recovery] = store.split(',');
   const server = {
     id,
     startCount: Number(starts),
@@ -49,8 +48,7 @@ function decodeFields(store: string | undefined): GroupPart {
     stage: STAGES[Number(stage)] ?? 'new',
     recovery: recovery ? decodeRecovery(recovery) : undefined,
   };
-  const part = { server, failedAt: undefined, hasWatchers: watchers === '1' };
-  return pin === '1' ? { pinsVersion: true, ...part } : part;
+  return { server, failedAt: undefined, hasWatchers: watchers === '1' };
 }
 
 /** Undefined for a member without a server in the store. */

@@ -12,16 +12,13 @@ import {
 /** The part that a member has in one group. */
 export type GroupPart = Pick<
   Member,
-  'server' | 'failedAt' | 'hasWatchers' | 'hasStopped' | 'isCopy' | 'pinsVersion'
+  'server' | 'failedAt' | 'hasWatchers' | 'hasStopped' | 'isCopy'
 >;
 
 /** The hash ring reads this tag itself, and gives such a member no keys. */
 export const STORE_ONLY_TAGS: Tags = { weight: '0' };
 
-/**
- * This release as `MAJOR.MINOR`, so that a later one can tell whether it may run beside this member.
- * Members of 0.10 announce none.
- */
+/** This release as `MAJOR.MINOR`, so that a later one can tell whether it may run beside this member. */
 const RELEASE = manifest.version.split('.', 2).join('.');
 
 /** The gossip tags of a member, without those of its store. */
@@ -42,8 +39,6 @@ export function encodeTags(own: Pick<Member, 'run' | 'isTyped'> & GroupPart): Ta
     ...(isAwaiting && { backup }),
     stage,
     recovery,
-    // Release 0.10 takes a member without this tag for one that compares no replicas.
-    audits: '1',
     watchers: hasWatchers === true ? '1' : '0',
     ...common,
   };

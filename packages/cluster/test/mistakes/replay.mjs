@@ -70,13 +70,6 @@ export const mistakes = [
     test: 'src/node/state/auditor.test.ts',
   },
   {
-    name: 'a voter of 0.10 counts as one that has not replayed',
-    file: 'node/state/succession.ts',
-    text: 'answer?.isReplayed === false &&',
-    replacement: 'answer !== undefined && !answer.isReplayed &&',
-    test: 'src/node/state/auditor.test.ts',
-  },
-  {
     name: 'close saves a replay that differs',
     file: 'node/state/replicated-state.ts',
     text: 'return this.replay.isUnconfirmed && this.#kept === undefined;',

@@ -1,8 +1,7 @@
 import type { Session } from './session.js';
 
 /**
- * The rows that stand for a session in a snapshot. Release 0.10 reads and writes the same rows.
- * The last row of an id counts the lost results as
+ * The rows that stand for a session in a snapshot. The last row of an id counts the lost results as
  * confirmed, which also keeps their commands from running again, though never past a serial that has
  * not run. One row before it for each lost result has the exact state: the serial in place of
  * `lastActiveMs`, and the true `answeredThrough`.

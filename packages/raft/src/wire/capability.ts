@@ -1,5 +1,5 @@
 /**
- * A feature that a server announces. Release 0.10 uses one only towards a peer that announces it.
+ * A feature that a server announces. Every release that may run beside this one has all of these.
  *
  * - `many-groups`: one connection carries the messages of any number of groups.
  * - `restore-entries`: the log may hold the pieces of a backup.

@@ -22,7 +22,7 @@ export interface Hello {
    */
   readonly to: string;
   readonly protocol: PeerProtocol;
-  /** The sender's log. Release 0.10 names none, and skips these bytes. */
+  /** The sender's log. A transport without a group names none. */
   readonly log?: { readonly id: string; readonly hasCaughtUp: boolean } | undefined;
 }
 

@@ -2,7 +2,7 @@ import * as present from '../../src/index.js';
 import { command } from './key-value-machine.js';
 import { type Library, named, StreamGroup, type StreamGroupOptions } from './stream-group.js';
 
-/** Speaks like release 0.10: it names no log, and does not listen to its peers' logs. */
+/** A transport that names no log, and does not listen to its peers' logs. */
 const OLDER: Library = {
   ...present,
   createStreamRaftTransport(options) {

@@ -5,10 +5,10 @@ import { targetOf } from './replicated-store.js';
 
 const MAY_JOIN_MISSING =
   "mayJoin is missing, and a datacenter that joins can read all data. Add mayJoin: (name) => ['berlin', 'oslo'].includes(name), " +
-  'with the names of your datacenters. Or add mayJoin: () => true, so that every caller may join, as in 0.10';
+  'with the names of your datacenters. Or add mayJoin: () => true, so that every caller may join';
 const ACKNOWLEDGEMENT_MISSING =
   "elections.acknowledgement is missing. Add acknowledgement: 'durable', so that a write resolves once no election can lose it. " +
-  "Or add acknowledgement: 'primary', so that it resolves at once and a failover may lose it, as in 0.10";
+  "Or add acknowledgement: 'primary', so that it resolves at once and a failover may lose it";
 
 const targetRule = option.methods<ReplicationTarget>('get', 'items', 'watch', 'commit');
 

@@ -74,7 +74,7 @@ function loneGroup(): LoneGroup {
 }
 
 export function federation(common: Partial<GroupReplicatorOptions> = {}): Federation {
-  const world = new World({ seed: 1, defaults: '0.10' });
+  const world = new World({ seed: 1 });
   const replicators = new Map<string, GroupReplicator>();
   const cut = new Set<string>();
   const lostMethods = new Set<string>();

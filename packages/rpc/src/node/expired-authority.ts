@@ -17,7 +17,7 @@ export function nameExpiredAuthority(socket: TLSSocket, wallMs: () => number): v
   socket.prependOnceListener('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'CERT_HAS_EXPIRED' || expired === undefined) return;
     const name = JSON.stringify(expired.subject?.CN ?? expired.fingerprint);
-    // glossary-ignore: agents of 0.10 find the cause by these words.
+    // glossary-ignore: agents of 0.11 find the cause by these words.
     error.message += `: the authority ${name} was valid until ${expired.valid_to}`;
     withFault(error, 'AUTHORITY_EXPIRED');
   });

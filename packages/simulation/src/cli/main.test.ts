@@ -65,7 +65,6 @@ test.each([
   [[file], `there is no command ${file}; did you mean run ${file}?`],
   [['run'], 'run needs a FILE'],
   [['run', file, '--seeds', '0'], '--seeds is 0, must be a whole number of 1 to 10000'],
-  [['run', file, '--defaults', '1'], '--defaults must be left out, or 0.10; it is 1'],
   [['run', file, 'other.sim'], 'run takes one FILE, not also other.sim'],
   [['fly', '--high'], 'flag provided but not defined: -high'],
   [['run', file, '--sedes', '2'], 'flag provided but not defined: -sedes; did you mean -seeds?'],

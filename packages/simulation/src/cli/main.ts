@@ -52,7 +52,7 @@ export interface Console {
   readonly isTerminal?: boolean;
 }
 
-const FLAG_NAMES = ['seed', 'seeds', 'members', 'protocol', 'defaults', 'out'] as const;
+const FLAG_NAMES = ['seed', 'seeds', 'members', 'protocol', 'out'] as const;
 
 type FlagName = (typeof FLAG_NAMES)[number];
 
@@ -122,10 +122,7 @@ interface Call {
 function readCall(args: readonly string[]): Call {
   const { flags, words, isHelpAsked } = readWords(args);
   const [command = 'help', file = '', ...others] = words;
-  const { seed, seeds, members, protocol, defaults, out } = flags;
-  if (defaults !== undefined && defaults !== '0.10') {
-    throw new Error(`--defaults must be left out, or 0.10; it is ${defaults}`);
-  }
+  const { seed, seeds, members, protocol, out } = flags;
   const call: Omit<Call, 'command'> = {
     file,
     seed: seed === undefined ? undefined : integer('--seed', seed, [0, 2 ** 32 - 1]),

@@ -4,7 +4,6 @@ import type { SimulatedNode } from '../simulated-node.js';
 import type { SimulatedMember, SimulatedProtocol } from '../simulated-protocol.js';
 import { World } from '../world.js';
 import { defaultAddress } from '../world-network.js';
-import type { WorldDefaults } from '../world-options.js';
 import { checkProtocolOptions } from './check-protocol-options.js';
 import { joinTimes, memberNames, type SimulationDescription } from './description.js';
 import { type Detection, DetectionLog, type FalsePositive } from './detection-log.js';
@@ -31,8 +30,6 @@ export interface SimulationResult {
 
 export interface RunOptions {
   readonly protocol: SimulatedProtocol;
-  /** As the option of a world. */
-  readonly defaults?: WorldDefaults | undefined;
   /** Called after a sample of the views, at most once per virtual second. */
   readonly progress?: (atMs: number, sample: ViewSample) => void;
 }
@@ -84,7 +81,6 @@ class Run {
     const linkBetween = createLinkBetween(description, placeOf);
     this.#world = new World({
       seed: description.seed,
-      defaults: options.defaults,
       link: description.link,
       tracesNetwork: false,
       trace: { linesMax: TRACE_LINES },

@@ -66,7 +66,7 @@ it.each([
   [1, '58f29e3e83f96843'],
   [2, '29a729a600c42975'],
   [3, 'b8212c6b49f4cb9c'],
-])('seed %i gives the trace of release 0.10', async (seed, hash) => {
+])('seed %i gives the recorded trace', async (seed, hash) => {
   const world = emptyWorld({ seed });
   world.addProgram('a', new URL('files/saving.mjs', import.meta.url), { cwd: '/app' });
   const options = { nodes: ['a'], durationMs: 3000, faultDurationMsMax: 50 };

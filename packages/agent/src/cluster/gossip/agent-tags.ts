@@ -16,9 +16,6 @@ import {
 
 const RAFT_PROTOCOL_VERSION = 3;
 
-/** Tells a leader of 0.10 that this client agent reports its conditions. */
-const REPORTS_TAG = 'reports';
-
 /** Marks a client agent that enrols. The leader registers its node only once it has. */
 export const ENROLS_TAG = 'enrols';
 
@@ -65,7 +62,6 @@ export function lanTags(
     const needed = {
       ...tags,
       ...(config.security && { [READS_FILES_TAG]: '1' }),
-      [REPORTS_TAG]: '1',
       ...(isEnrolling(config) && { [ENROLS_TAG]: '1' }),
     };
     const all = { ...needed, [SETTINGS_TAG]: encodeSettingsTag(config) };

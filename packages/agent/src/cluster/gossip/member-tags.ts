@@ -41,13 +41,10 @@ export interface ClientTags {
 export const POOL_TAG = 'pool';
 
 /**
- * Tags of servers in cross-datacenter pools; Consul does not have them. `dial` marks a dial-only
- * server, which accepts no connections from other datacenters. `ways` marks a server that can call
- * a dial-only server in reverse, over connections that the dial-only server has opened. Only
- * release 0.10 reads `ways`.
+ * Tag in pools between datacenters, which Consul does not have: the server accepts no connections
+ * from other datacenters.
  */
 const DIAL_ONLY_TAGS = { dial: 'out' } as const;
-const ACCEPTS_REVERSE_TAGS = { ways: '1' } as const;
 
 /** Tag in the LAN pool: gateways pass connections on only to servers that have it. */
 export const BEHIND_GATEWAY_TAGS = { wan_gateway: '1' } as const;
@@ -91,7 +88,7 @@ export function encodeServerTags(tags: ServerTags): Record<string, string> {
 
 /** The tags that tell other datacenters whether they can dial a server. */
 export function encodeDialTags(isDialOnly: boolean): Readonly<Record<string, string>> {
-  return isDialOnly ? DIAL_ONLY_TAGS : ACCEPTS_REVERSE_TAGS;
+  return isDialOnly ? DIAL_ONLY_TAGS : {};
 }
 
 /** Whether a server can dial other datacenters and cannot be dialled by them. */

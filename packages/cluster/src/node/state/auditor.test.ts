@@ -202,7 +202,6 @@ describe('the leadership', () => {
   test.each([
     [false, ['c']],
     [true, []],
-    [undefined, []],
   ])(
     'is not kept by a replay that differs; for the other, isReplayed is %s',
     async (isReplayed, next) => {

@@ -133,7 +133,7 @@ export class Auditor {
   /** The followers that answer, with the states of their replicas once they have applied `index`. */
   async findings(index: number, isFinal = false): Promise<Map<string, ReplicaReport>> {
     const answers = this.#followers().map((member) =>
-      replicaCall(this.#parts.links, member, ['finding', { index, isFinal, checksRepairs: true }], {
+      replicaCall(this.#parts.links, member, ['finding', { index, isFinal }], {
         timeoutMs: FINDING_MS,
       }).then(
         (answer) => [[member.server.id, answer] as const],

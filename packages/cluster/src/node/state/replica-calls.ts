@@ -12,8 +12,8 @@ export interface ReplicaReport {
   readonly finding?: Finding | undefined;
   /** Its outcomes differ, and a repair has failed. */
   readonly isUnrepaired: boolean;
-  /** Its outcomes began to differ in a replay. Release 0.10 does not tell. */
-  readonly isReplayed?: boolean | undefined;
+  /** Its outcomes began to differ in a replay. */
+  readonly isReplayed: boolean;
 }
 
 /** The calls by which members compare their replicas, each with its request and its answer. */
@@ -22,14 +22,8 @@ interface ReplicaCalls {
   checkpoint: [index: number, answer: Checkpoint | null];
   /** To the leader: runs an audit, and answers with the servers that agree. */
   audit: [nothing: null, answer: readonly string[]];
-  /**
-   * From the leader: the state of a replica once it has applied an index. Release 0.10 tells no digest
-   * without `checksRepairs`.
-   */
-  finding: [
-    request: { readonly index: number; readonly isFinal: boolean; readonly checksRepairs: true },
-    answer: ReplicaReport,
-  ];
+  /** From the leader: the state of a replica once it has applied an index. */
+  finding: [request: { readonly index: number; readonly isFinal: boolean }, answer: ReplicaReport];
   /** From the leader: the audit at this index has shown that the replica differs. */
   invalidate: [index: number, answer: null];
   /** From the leader: catch up, repair the replica at once if need be, and say whether it agrees. */

@@ -5,7 +5,7 @@ import { TABLES } from '../core/keys.js';
 import type { Row } from '../core/rows.js';
 
 // By default, a new job replaces a failed one with its id. The log has no such rule, and a new one would
-// make the replicas of release 0.10 differ. So a commit has the rule `replace`, and depends on the old job's row.
+// make the replicas of release 0.11 differ. So a commit has the rule `replace`, and depends on the old job's row.
 
 export function replacesFailed({ id, ifExists }: JobOptions): boolean {
   return id !== undefined && ifExists === undefined;

@@ -1,7 +1,7 @@
 import type { CancelSignal } from '@konsul/runtime';
 import { STORE_VERSION } from '../../core/group-kind.js';
 import { someOf } from '../../core/member.js';
-import { olderServers, pinningServers } from '../../core/store-versions.js';
+import { olderServers } from '../../core/store-versions.js';
 import { ClusterError, isClusterError } from '../../errors.js';
 import type { Replica } from '../../node/group/replica.js';
 import type { Host } from '../../node/host.js';
@@ -27,16 +27,9 @@ export interface VersionParts {
   readonly lackOfRoom: () => string | undefined;
 }
 
-/** A reason against the move that a rolling deployment does not end by itself. */
-interface Refusal {
-  readonly code: 'INVALID_CONFIG' | 'STORE_FULL';
-  readonly reason: string;
-}
-
 /**
  * Chooses the version of this member's commands. The first command of a newer version moves the store for
- * good. It is sent as soon as all servers know that version, no member of release 0.10 has the option
- * `version: 1`, and the move would not fill the store.
+ * good. It is sent as soon as all servers know that version, and the move would not fill the store.
  */
 export class StoreVersion {
   readonly #parts: VersionParts;
@@ -62,7 +55,7 @@ export class StoreVersion {
    * Waits until this member's replica has the newest version.
    *
    * @param asker - names the call in a refusal.
-   * @throws ClusterError INVALID_CONFIG, STORE_FULL, TIMEOUT, which names the awaited members, and the
+   * @throws ClusterError STORE_FULL, TIMEOUT, which names the awaited members, and the
    * errors of a read.
    */
   async require(deadline: Deadline, asker: string): Promise<void> {
@@ -70,10 +63,10 @@ export class StoreVersion {
     const hasMoved = (): boolean => local.state.version === STORE_VERSION;
     while (!hasMoved()) {
       await local.refresh(deadline.rest);
-      const refusal = hasMoved() ? undefined : this.#refusal();
+      const refusal = hasMoved() ? undefined : this.#parts.lackOfRoom();
       if (refusal !== undefined) {
-        const detail = `${asker} needs version ${STORE_VERSION} of the store, but ${refusal.reason}`;
-        throw new ClusterError(refusal.code, detail);
+        const detail = `${asker} needs version ${STORE_VERSION} of the store, but ${refusal}`;
+        throw new ClusterError('STORE_FULL', detail);
       }
       // The rest of the time is too short for another read.
       const waitMs = deadline.leftMs < 4 * LOOK_MS ? deadline.leftMs + 1 : 2 * LOOK_MS;
@@ -111,18 +104,7 @@ export class StoreVersion {
   }
 
   #mayMove(): boolean {
-    return this.#olderServers()?.length === 0 && this.#refusal() === undefined;
-  }
-
-  #refusal(): Refusal | undefined {
-    const { replica, lackOfRoom } = this.#parts;
-    const pinning = replica.view ? pinningServers(replica.view) : [];
-    if (pinning.length > 0) {
-      const reason = `these members have the option version: 1: ${someOf(pinning)}`;
-      return { code: 'INVALID_CONFIG', reason };
-    }
-    const reason = lackOfRoom();
-    return reason === undefined ? undefined : { code: 'STORE_FULL', reason };
+    return this.#olderServers()?.length === 0 && this.#parts.lackOfRoom() === undefined;
   }
 
   /** @returns false if this member has stopped or closes. */
@@ -147,7 +129,7 @@ export class StoreVersion {
 
   /** The kind of reason for which the store keeps its version. */
   #obstacle(): string {
-    return this.#refusal()?.code ?? 'older';
+    return this.#parts.lackOfRoom() === undefined ? 'older' : 'full';
   }
 
   #isWarningDue(waitedMs: number): boolean {
@@ -158,7 +140,7 @@ export class StoreVersion {
 
   #warn(): void {
     this.#warnedOf = this.#obstacle();
-    const reason = this.#refusal()?.reason ?? awaitedText(this.#olderServers() ?? []);
+    const reason = this.#parts.lackOfRoom() ?? awaitedText(this.#olderServers() ?? []);
     this.#parts.host.logger.warn(
       `the store has version 1, so ${OFF}. It does not move, since ${reason}`,
     );

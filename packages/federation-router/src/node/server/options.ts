@@ -18,7 +18,7 @@ const LOOPBACK = /^(127(\.\d+){3}|::1|localhost)$/i;
 const TLS_MISSING =
   'tls is missing, and other machines can reach this server. ' +
   'Add tls: createTlsCredentials({ certificatePem, privateKeyPem, authorityPem }), with a CA that no other federation uses. ' +
-  'Or add tls: false, so that everybody who reaches the port can call and join, as in 0.10';
+  'Or add tls: false, so that everybody who reaches the port can call and join';
 
 /** A member's datacenter is the part of its name after the last dot. */
 const datacenterRule: OptionRule = option.rule(

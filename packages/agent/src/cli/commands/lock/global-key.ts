@@ -20,12 +20,11 @@ const CALL_TIMEOUT_MS = 4000;
  */
 const READ_TIMEOUT_MS = 30_000;
 
-/** The answers of a datacenter that stands alone, of Consul, and of a leader of 0.10 that has not heard from all servers. */
+/** The answers of a datacenter that stands alone, and of Consul. */
 const WITHOUT_GLOBAL_LOCKS: readonly (ApiErrorCode | undefined)[] = [
   'NOT_FEDERATED',
   'NOT_FOUND',
   'UNSUPPORTED',
-  'UPGRADE_REQUIRED',
 ];
 
 /** Repeats a call that fails for a reason which passes, such as an election of the primary. */

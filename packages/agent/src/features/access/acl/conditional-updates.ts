@@ -21,10 +21,7 @@ export interface Conditional<Update> {
 export type CasEndpoint<Update, Item> = GlobalWriteEndpoint<Conditional<Update>, Item>;
 
 /** The refusal of an update whose item, as it is stored, does not have the expected index. */
-export function overtaken(
-  item: Indexed | undefined,
-  expectedIndex: number,
-): CommandFailure | undefined {
+function overtaken(item: Indexed | undefined, expectedIndex: number): CommandFailure | undefined {
   if (item?.modifyIndex === expectedIndex) return undefined;
   const found =
     item === undefined

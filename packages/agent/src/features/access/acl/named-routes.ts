@@ -157,7 +157,7 @@ function methodsOf<Definition extends Named, Value extends Definition & Indexed,
         if (definition.id !== '' && definition.id.toLowerCase() !== id.toLowerCase()) {
           throw new HttpError(400, `${title} ID in URL and payload do not match`);
         }
-        const ways = { plain: kind.update, cas: kind.cas, read: () => read(request, id) };
+        const ways = { plain: kind.update, cas: kind.cas };
         const written = await sendUpdate(requester, request, { ...definition, id }, ways);
         return await show(request, written);
       },

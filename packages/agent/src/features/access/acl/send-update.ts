@@ -5,14 +5,12 @@ import type { WriteEndpoint } from '../../../request/endpoint.js';
 import { hasReason, RequestError } from '../../../request/request-error.js';
 import type { Requester } from '../../../request/requester.js';
 import type { Indexed } from '../../../store/indexed.js';
-import { type CasEndpoint, overtaken } from './conditional-updates.js';
+import type { CasEndpoint } from './conditional-updates.js';
 
 /** The ways to replace a policy, role or token. */
 export interface Updating<Update, Item> {
   readonly plain: WriteEndpoint<Update, Item>;
   readonly cas: CasEndpoint<Update, Item>;
-  /** Reads the item, as a list of one or none. */
-  read(): Promise<{ readonly value: readonly Item[] }>;
 }
 
 /** Replaces an item. @throws HttpError 409 if the request has `?cas`, and the item another index. */
@@ -20,7 +18,7 @@ export async function sendUpdate<Update, Item extends Indexed>(
   requester: Requester,
   request: ApiRequest,
   update: Update,
-  { plain, cas, read }: Updating<Update, Item>,
+  { plain, cas }: Updating<Update, Item>,
 ): Promise<Item> {
   const { options } = request;
   if (!request.query.has('cas')) return await requester.write(plain, update, options);
@@ -28,12 +26,7 @@ export async function sendUpdate<Update, Item extends Indexed>(
   try {
     return await requester.write(cas, { update, expectedIndex }, options);
   } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
-    if (hasReason(error, 'CONFLICT')) throw new HttpError(409, error.detail);
-    if (!hasReason(error, 'UNSUPPORTED')) throw error;
+    if (!(error instanceof RequestError && hasReason(error, 'CONFLICT'))) throw error;
+    throw new HttpError(409, error.detail);
   }
-  // A leader of release 0.10 takes no condition, so only a write at the same moment can slip by.
-  const refusal = overtaken((await read()).value[0], expectedIndex);
-  if (refusal !== undefined) throw new HttpError(409, refusal.message);
-  return await requester.write(plain, update, options);
 }

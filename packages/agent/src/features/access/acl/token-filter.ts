@@ -16,7 +16,6 @@ const FIELDS = ['policyId', 'roleId', 'authMethod'] as const;
 /** A key has only the end of a value, to save memory. The filter drops other tokens under that key. */
 const KEY_LENGTH = 8;
 
-/** Servers of 0.10 read the numbers 1 and 2 as other fields. They skip these, and send all tokens. */
 export const tokenFilterCodec: Codec<TokenFilter> = messageCodec({
   policyId: text(3),
   roleId: text(4),

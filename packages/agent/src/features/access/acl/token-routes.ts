@@ -46,8 +46,7 @@ export function tokenRoutes(context: RouteContext): readonly TypedRoute[] {
       methods: {
         GET: (request) => {
           const filter = filterOf(request);
-          // Filter the answer, too: a server of 0.10 ignores the filter, and any server matches links
-          // to deleted policies and roles.
+          // Filter the answer, too: a server also matches links to deleted policies and roles.
           const isWanted = tokenMatcher(filter);
           return answerRead(context, request, {
             endpoint: tokenList,
@@ -210,7 +209,6 @@ async function updateToken(
   const written = await sendUpdate(context.requester, request, update, {
     plain: tokenUpdate,
     cas: tokenCas,
-    read: () => context.requester.read(tokenGet, { accessorId }, request.options),
   });
   return await showWritten(context, request, written);
 }

@@ -88,7 +88,7 @@ export const bindingRuleGet: ReadEndpoint<AclQuery, readonly BindingRule[]> = {
   read: (state, { id }, watch) => listValue(state, bindingRuleTable, tableKey(id), watch),
 };
 
-/** Lists the binding rules of the auth method `name`, or all of them, sorted by id. Servers of 0.10 list all. */
+/** Lists the binding rules of the auth method `name`, or all of them, sorted by id. */
 export const bindingRuleList: ReadEndpoint<
   AclQuery,
   readonly BindingRule[],

@@ -114,13 +114,7 @@ function ruleRoutes(context: RouteContext): readonly TypedRoute[] {
           return answerRead(context, request, {
             endpoint: bindingRuleList,
             query: { id: '', name: method },
-            answer: (all) => {
-              // A server of 0.10 sends the rules of all methods.
-              const wanted = all.filter(
-                ({ authMethod }) => method === '' || authMethod.toLowerCase() === method,
-              );
-              return json(wanted.map(bindingRuleView));
-            },
+            answer: (rules) => json(rules.map(bindingRuleView)),
           });
         },
       },

@@ -74,7 +74,7 @@ export function listSelectedServices(
   const hasNodes = isSelective(request);
   watch.addPrefix(serviceTable.treeNames.service, '');
   if (hasNodes) watch.addPrefix(nodeTable.name, '');
-  // Servers of 0.10 count the checks too, and an index must not fall when a caller changes its server.
+  // Servers of 0.11 count the checks too, and an index must not fall when a caller changes its server.
   const tables = [
     serviceTable,
     ...(hasNodes ? [nodeTable] : []),

@@ -44,7 +44,6 @@ export const electionReportCodec: Codec<ElectionReport> = messageCodec({
   failureTolerance: count(4),
   hubs: texts(9),
   missingLinks: many(10, linkCodec),
-  // Do not reuse field number 11, which 0.10 reads as a list of links.
   outdated: texts(12),
 });
 

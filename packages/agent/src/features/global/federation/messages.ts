@@ -214,7 +214,6 @@ export const federationReportCodec: Codec<FederationReport> = messageCodec({
   offering: maybe(texts(20)),
   unheld: maybeNested(21, unheldReportCodec),
   home: maybe(text(30)),
-  // Do not reuse field number 31, in which 0.10 sends a flag.
   transfers: maybe(many(32, transferCodec)),
   unanswered: maybe(texts(33)),
 });

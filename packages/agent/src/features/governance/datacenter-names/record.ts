@@ -17,7 +17,7 @@ export interface Cluster {
   readonly servers: readonly (ClusterServer & { readonly seenMs: number })[];
   /** The result of asking the cluster that held the name at the time. */
   readonly check?: { readonly isDuplicate: boolean; readonly atMs: number } | undefined;
-  /** When a dispute for it began, in files of release 0.7; otherwise 0. Servers of 0.10 require the field. */
+  /** When a dispute for it began, in files of release 0.7; otherwise 0. Servers of 0.11 require the field. */
   readonly returnedMs: number;
   /** When this datacenter first admitted it, by the plain wall clock. */
   readonly admittedMs?: number | undefined;

@@ -13,8 +13,6 @@ export interface UsageReport extends Usage, Quotas {
   readonly historyBytesMax: number;
   /** Whether the primary executes this datacenter's global writes. */
   readonly isExecuting: boolean;
-  /** Agents of 0.10 show this, and without it they call the leader an older release. */
-  readonly fallbackReason: string;
 }
 
 /** The size of global data in a datacenter. Only the primary's limits have an effect. */
@@ -35,7 +33,6 @@ export const globalUsage: ServerEndpoint<object, UsageReport> = {
     historyBytes: count(9),
     historyBytesMax: count(10),
     isExecuting: flag(11),
-    fallbackReason: text(12),
   }),
   isLeaderOnly: true,
   isRepeatable: true,

@@ -5,7 +5,6 @@ import {
   decodeError,
   durationMs,
   flag,
-  ignored,
   type JsonReader,
   list,
   optional,
@@ -81,8 +80,7 @@ export interface StartBody extends ScheduleBody {
   readonly Changes: readonly ChangeBody[];
 }
 
-// The commands of 0.10 always send `AllowOlder`.
-const scheduleFields = { Waves: list(wave), Hold: optional(hold), AllowOlder: ignored };
+const scheduleFields = { Waves: list(wave), Hold: optional(hold) };
 
 /** Reads the body that sets a rollout prefix. */
 export const scheduleBody: JsonReader<ScheduleBody> = record(scheduleFields);

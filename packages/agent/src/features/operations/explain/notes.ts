@@ -31,7 +31,7 @@ export const noteKinds = {
     cure: 'Unless a change is being rolled out, give each setting one value. Settings of global_data need a reload, and the others a restart.',
   },
   'release-too-old': {
-    text: 'has agents of a release before 0.10, which may not work with this one',
+    text: 'has agents of a release before 0.11, which may not work with this one',
     cure: 'Upgrade them, servers first. They stay members meanwhile.',
   },
   'audience-missing': {

@@ -23,7 +23,7 @@ export function setsMark({ globalData }: AgentConfig): boolean {
 
 /**
  * Sets the federation's mark while this server leads the primary. A new federation begins with the mark,
- * but stored data and backups can lack it, and a primary of 0.10 can have deleted it.
+ * but stored data and backups can lack it.
  */
 export function keepMark(
   { context, holder, consensus }: Pick<ServerParts, 'context' | 'holder' | 'consensus'>,

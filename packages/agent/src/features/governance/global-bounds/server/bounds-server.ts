@@ -138,6 +138,5 @@ function reportOf(
     historyBytes: treeOf(state, historySizeTable).get('')?.bytes ?? 0,
     historyBytesMax: historyBytes,
     isExecuting: isMarked(state),
-    fallbackReason: isMarked(state) ? '' : 'no primary has turned that on for this datacenter',
   };
 }

@@ -48,7 +48,7 @@ export async function askVoters(
   };
 }
 
-/** A server that does not answer confirms nothing. Neither does one of 0.10, which lacks the method. */
+/** A server that does not answer confirms nothing. */
 async function ask(
   { context, connections }: ServerParts,
   peer: Peer,

@@ -1,9 +1,9 @@
 import { timeoutSignal } from '@konsul/runtime/internal';
 import { withLibrary } from '../../../../certificates/load-library.js';
-import { hasReason, RequestError } from '../../../../request/request-error.js';
+import { RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { otherPrimary, roleOf } from '../../../global/federation/table.js';
-import { caSignForMember, caSignIntermediate, caSignWithRoot } from '../endpoints.js';
+import { caSignForMember, caSignWithRoot } from '../endpoints.js';
 import type { RootSigningCall, RootSigningRequest, SigningRequest } from '../messages.js';
 import { authoritySettings } from '../settings.js';
 import type { Root } from '../table.js';
@@ -80,16 +80,9 @@ export class RootSigning {
 
   /** Asks the primary for the signing certificate of this datacenter. */
   async askPrimary(to: string, request: SigningRequest): Promise<string> {
-    const { config, requester } = this.#options;
+    const { requester } = this.#options;
     const call = this.#sealed(to, { ...request, rootId: '', successorPem: '' });
-    try {
-      return await requester().serve(caSignForMember, call, { datacenter: to, token: '' });
-    } catch (error) {
-      if (!hasReason(error, 'UNSUPPORTED')) throw error;
-    }
-    // A primary of release 0.10 takes no seals.
-    const token = config.acl.tokens.replication ?? '';
-    return await requester().serve(caSignIntermediate, request, { datacenter: to, token });
+    return await requester().serve(caSignForMember, call, { datacenter: to, token: '' });
   }
 
   /** @throws RequestError unless a member of the federation asks for its own signing certificate. */
