@@ -155,8 +155,9 @@ async function encryptedPool(trial) {
   const flags = [`-encrypt=${KEY.toString('base64')}`];
   const agent = realAgent({ name: 'go-2', host: '127.0.2.3', flags }, trial);
   const keyring = new Keyring([KEY]);
-  const ours = ourMember('ts-2', '127.0.2.4', { keyring });
-  const third = ourMember('ts-3', '127.0.2.5', { keyring: new Keyring([KEY]) });
+  const onKeyringChange = async () => undefined;
+  const ours = ourMember('ts-2', '127.0.2.4', { keyring, onKeyringChange });
+  const third = ourMember('ts-3', '127.0.2.5', { keyring: new Keyring([KEY]), onKeyringChange });
   trial.watch(agent, viewOf('ts-2', ours), viewOf('ts-3', third));
   try {
     await Promise.all([ours.start(), third.start()]);

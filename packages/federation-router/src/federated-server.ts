@@ -61,10 +61,14 @@ export interface FederatedServerOptions {
    * Required unless the server is on loopback, or has `network`.
    */
   readonly tls?: TlsCredentials | false | undefined;
-  /** Options of each gossip pool, such as `tags` and `keyring`. The default `profile` is `wan`. */
+  /**
+   * Options of each gossip pool, such as `tags` and `keyring`. The default `profile` is `wan`. The pools accept
+   * changes of keys only with `onKeyringChange`, and then share one keyring. So take each step of a
+   * rotation in all `areas` of the federation before the next step.
+   */
   readonly gossip?: Pick<
     SerfOptions,
-    'tags' | 'profile' | 'tuning' | 'swim' | 'keyring' | 'lookup'
+    'tags' | 'profile' | 'tuning' | 'swim' | 'keyring' | 'onKeyringChange' | 'lookup'
   >;
   /** The network, such as a simulated one. Default: the machine's TCP. */
   readonly network?: Network;

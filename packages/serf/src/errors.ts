@@ -1,5 +1,6 @@
 import type { OptionRule } from '@konsul/runtime/internal';
 import type { JoinFailure } from '@konsul/swim';
+import type { KeyTally } from './core/effect.js';
 
 /**
  * The codes of all errors.
@@ -7,6 +8,8 @@ import type { JoinFailure } from '@konsul/swim';
  * - `INVALID_CONFIG`: an option is wrong or outside its bounds. Nothing was done; retrying is useless.
  * - `INVALID_ARGUMENT`: an argument of a call is wrong. Nothing was done; retrying is useless.
  * - `INVALID_KEY`: a key does not have 16, 24 or 32 bytes. Nothing was done.
+ * - `KEY_CHANGE_INCOMPLETE`: a member refused a change of keys, did not answer or has failed. Others
+ *   may have made the change. Repeat the step until it succeeds, and only then take the next one.
  * - `NOT_RUNNING`: the member has not been started, has left or has been stopped. Nothing was done.
  * - `ALREADY_STARTED`: a member can be started only once; create another one.
  * - `INVALID_ADDRESS`: a text is not an address, or a name does not resolve. Nothing was done.
@@ -33,6 +36,7 @@ export type SerfErrorCode =
   | 'INVALID_CONFIG'
   | 'INVALID_ARGUMENT'
   | 'INVALID_KEY'
+  | 'KEY_CHANGE_INCOMPLETE'
   | 'NOT_RUNNING'
   | 'ALREADY_STARTED'
   | 'INVALID_ADDRESS'
@@ -55,6 +59,7 @@ export type SerfErrorCode =
 /** Further fields of an error. */
 export interface SerfErrorOptions extends ErrorOptions {
   readonly joinFailures?: readonly JoinFailure[];
+  readonly tally?: KeyTally;
 }
 
 /** The error class of this package. Recognise it with {@link isSerfError}. */
@@ -66,12 +71,15 @@ export class SerfError extends Error {
   readonly detail: string;
   /** For `JOIN_FAILED`, the reason of each peer; otherwise empty. */
   readonly joinFailures: readonly JoinFailure[];
+  /** For `KEY_CHANGE_INCOMPLETE`, the answers of the live members. */
+  readonly tally: KeyTally | undefined;
 
   constructor(code: SerfErrorCode, detail: string, options: SerfErrorOptions = {}) {
     super(`[${code}] ${detail}`, options);
     this.code = code;
     this.detail = detail;
     this.joinFailures = options.joinFailures ?? [];
+    this.tally = options.tally;
   }
 }
 

@@ -72,7 +72,8 @@ export interface SerfOptions extends SeedOptions {
   /**
    * Saves the keyring after a query has changed it. The member that sent the query is answered when
    * the promise resolves. If it rejects, the error is logged and its message is sent as the answer.
-   * Calls do not overlap.
+   * Calls do not overlap. Without this hook, the member refuses every change of keys from the pool,
+   * since a restart would undo it. If another tool saves the keys, pass `async () => {}`.
    */
   readonly onKeyringChange?: (keyring: Keyring) => Promise<void>;
   /**
@@ -231,9 +232,12 @@ export interface OutgoingQuery extends AsyncIterable<QueryReply> {
 export type KeyResult = KeyTally;
 
 /**
- * Changes the keys of all members at once. The result tells which members failed.
+ * Changes the keys of all members at once.
  *
- * @remarks All methods reject with SerfError INVALID_KEY for a key that does not have 16, 24 or 32 bytes,
+ * @remarks `install`, `use` and `remove` reject with SerfError KEY_CHANGE_INCOMPLETE unless every member
+ * has confirmed. That includes failed members, which could not return after a rotation; remove those that
+ * are gone with `forceLeave`. `list` resolves with the answers that it has got.
+ * All methods reject with SerfError INVALID_KEY for a key that does not have 16, 24 or 32 bytes,
  * INVALID_CONFIG for an option out of bounds, TOO_MANY_QUERIES, UNSUPPORTED and NOT_RUNNING.
  */
 export interface KeyManager {

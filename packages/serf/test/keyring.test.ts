@@ -21,7 +21,7 @@ function benchWith(
   keyring: Keyring | undefined,
   tuning: ConstructorParameters<typeof SerfBench>[0] = {},
 ): SerfBench {
-  const options = keyring === undefined ? {} : { keyring: adaptKeyring(keyring) };
+  const options = keyring === undefined ? {} : { keyring: adaptKeyring(keyring, true) };
   const bench = new SerfBench(tuning, options);
   bench.arrive('m1');
   bench.quieten();

@@ -156,8 +156,9 @@ describe('members over UDP and TCP', () => {
     const results = await Promise.all([install(2), install(3)]);
     expect(results.map(({ errorCount }) => errorCount)).toEqual([0, 0]);
     expect(savingCountMax).toBe(1);
-    const { errorCount, messages } = await install(4);
-    expect([errorCount, messages.get('a')]).toEqual([1, 'disk is full']);
+    await expect(install(4)).rejects.toMatchObject({
+      tally: { errorCount: 1, messages: new Map([['a', 'disk is full']]) },
+    });
   });
 
   test('may belong to several pools in one process', async () => {

@@ -16,6 +16,7 @@ export {
 } from './node/addresses.js';
 export { checkLabelChosen } from './node/check-label.js';
 export { describeJoinFailures } from './node/command-result.js';
+export { answerOf, vetoRule } from './node/hook-answers.js';
 export { JoinLog } from './node/join-log.js';
 export { labelledCodec } from './node/labelled-codec.js';
 export { advertisableAddresses, announcedHost } from './node/machine-address.js';

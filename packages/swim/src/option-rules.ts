@@ -1,6 +1,7 @@
 import { nestedOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime/internal';
 import type { SwimCodec } from './core/codec.js';
 import { lanConfig } from './core/config.js';
+import { delegateRule } from './node/host-delegate.js';
 import type { RetryJoinOptions } from './node/retry-join.js';
 import { SEED_OPTION_RULES } from './node/seeds.js';
 import type { SwimOptions } from './swim.js';
@@ -65,7 +66,7 @@ export const SWIM_OPTION_RULES: OptionRules<SwimOptions> = {
       'encodeStream',
       'createStreamDecoder',
     ),
-    delegate: option.group,
+    delegate: delegateRule,
     transport: transportRule,
     clock: option.clock,
     rng: option.rng,

@@ -41,7 +41,8 @@ export interface SwimOptions extends SeedOptions {
   readonly codec?: SwimCodec;
   /**
    * The hooks of a protocol on top of SWIM, which can add data to push-pull exchanges and reject
-   * members. Default none.
+   * members. A hook that throws or returns a wrong type is logged, and the member goes on: a veto then
+   * refuses, and `localState` and `ackPayload` send nothing. Default none.
    */
   readonly delegate?: SwimDelegate;
   /** The transport for gossip. Default: UDP and TCP on the `bind` address. */

@@ -256,3 +256,24 @@ test.each([
     expect(lines).toContain('calls go to the datacenter again');
   },
 );
+
+test('the pools save their keys by one hook, and a later link has the rotated key', async () => {
+  const [oldKey, newKey] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
+  const saved: number[] = [];
+  await using berlin = await startFederatedServer({
+    datacenter: 'berlin',
+    name: 'a',
+    bind,
+    peers: { oslo: [] },
+    methods: [],
+    gossip: { keyring: oldKey, onKeyringChange: async ({ size }) => void saved.push(size) },
+  });
+  const keys = berlin.areas.get('oslo')?.keys;
+  await keys?.install(newKey);
+  await keys?.use(newKey);
+  await keys?.remove(oldKey);
+  expect(saved).toEqual([2, 2, 1]);
+  await berlin.link('rome');
+  const listed = await berlin.areas.get('rome')?.keys.list();
+  expect(listed?.keys).toEqual(new Map([[newKey.toString('base64'), 1]]));
+});

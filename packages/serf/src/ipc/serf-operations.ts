@@ -2,6 +2,7 @@ import { compilePattern, type LinearPattern } from '@konsul/runtime/core/interna
 import { unreachable } from '@konsul/runtime/internal';
 import type { SerfMember } from '../core/member.js';
 import type { Tags } from '../core/messages.js';
+import { tallyOf } from '../node/key-manager.js';
 import type { KeyResult, OutgoingQuery, Serf } from '../serf.js';
 import { parseBase64 } from './base64-key.js';
 import type { IpcOutcome } from './ipc-connection.js';
@@ -204,7 +205,7 @@ async function changeKey(
 ): Promise<IpcOutcome> {
   const key = parseBase64(text);
   if (typeof key === 'string') return { error: key };
-  return keysOutcome(await change(key), false);
+  return keysOutcome(await tallyOf(change(key)), false);
 }
 
 function keysOutcome(tally: KeyResult, isListing: boolean): IpcOutcome {

@@ -1,5 +1,6 @@
 import { type Logger, type OptionRule, option } from '@konsul/runtime/internal';
 import type { Veto } from '@konsul/swim/core';
+import { answerOf, vetoRule } from '@konsul/swim/internal';
 import type { SerfCoreOptions } from '../core/context.js';
 import type { SerfMember } from '../core/member.js';
 import type { SerfOptions } from '../serf.js';
@@ -9,14 +10,6 @@ type HostChecks = Pick<
   'validateMember' | 'validateMerge' | 'validateRequest' | 'onMergeRefused' | 'reapTimeoutMs'
 >;
 
-const REFUSAL: OptionRule = option.rule(
-  'a string or undefined, or the strings code and reason',
-  (answer) => {
-    if (answer === undefined || typeof answer === 'string') return true;
-    const { code, reason } = Object(answer);
-    return typeof code === 'string' && typeof reason === 'string';
-  },
-);
 const TIME: OptionRule = option.rule(
   'a number',
   (answer) => typeof answer === 'number' && !Number.isNaN(answer),
@@ -32,7 +25,7 @@ export function guardedChecks(options: SerfOptions, logger: Logger): HostChecks 
   const guarded =
     <Subject>(name: string, check: (subject: Subject) => Veto | undefined) =>
     (subject: Subject): Veto | undefined => {
-      const question = { name, rule: REFUSAL, otherwise: `${name} could not tell`, logger };
+      const question = { name, rule: vetoRule, otherwise: `${name} could not tell`, logger };
       return answerOf(question, () => check(subject));
     };
   const guardedTimeoutMs =
@@ -57,27 +50,4 @@ export function guardedChecks(options: SerfOptions, logger: Logger): HostChecks 
     ...(validateRequest && { validateRequest: guarded('validateRequest', validateRequest) }),
     ...(reapTimeoutMs && { reapTimeoutMs: guardedTimeoutMs(reapTimeoutMs) }),
   };
-}
-
-interface Question<Answer> {
-  readonly name: string;
-  readonly rule: OptionRule;
-  readonly otherwise: Answer;
-  readonly logger: Logger;
-}
-
-function answerOf<Answer>(question: Question<Answer>, ask: () => Answer): Answer {
-  const { name, rule, otherwise, logger } = question;
-  try {
-    const answer = ask();
-    const problem = rule(answer, `what ${name} returns`);
-    if (problem === undefined) return answer;
-    // The check must answer synchronously, so a returned promise is ignored. Without this handler,
-    // its rejection would end the process.
-    if (answer instanceof Promise) answer.catch(() => undefined);
-    logger.error(problem);
-  } catch (error) {
-    logger.error(`${name} threw`, { error });
-  }
-  return otherwise;
 }

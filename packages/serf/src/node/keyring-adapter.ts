@@ -8,15 +8,25 @@ const FAILURES: ReadonlyMap<SwimErrorCode, KeyringFailure> = new Map([
   ['KEY_IS_PRIMARY', 'Removing the primary key is not allowed'],
 ]);
 
-/** Adapts SWIM's keyring for the core: failures are texts, and keys are base64. */
-export function adaptKeyring(keyring: Keyring): KeyringAccess {
+const UNSAVED: KeyringFailure =
+  'a restart would undo the change; give this member the option onKeyringChange, which saves its keys';
+
+/**
+ * Adapts SWIM's keyring for the core: failures are texts, and keys are base64.
+ *
+ * @param isSaved - whether changes outlast a restart. Otherwise all are refused, since a member that
+ * restarts with its old keys would be locked out, or bring back a removed key.
+ */
+export function adaptKeyring(keyring: Keyring, isSaved: boolean): KeyringAccess {
+  const changed = (change: () => void): KeyringFailure | undefined =>
+    isSaved ? failureOf(change) : UNSAVED;
   return {
     get size(): number {
       return keyring.size;
     },
-    install: (key) => failureOf(() => keyring.add(key)),
-    use: (key) => failureOf(() => keyring.use(key)),
-    remove: (key) => failureOf(() => keyring.remove(key)),
+    install: (key) => changed(() => keyring.add(key)),
+    use: (key) => changed(() => keyring.use(key)),
+    remove: (key) => changed(() => keyring.remove(key)),
     list: () => keyring.list().map((key) => Buffer.from(key).toString('base64')),
   };
 }

@@ -26,10 +26,8 @@ export class KeyringSaver {
 
   save(changeId: number): void {
     const { keyring, onKeyringChange, logger, input } = this.#parts;
-    if (keyring === undefined || onKeyringChange === undefined) {
-      input({ type: 'keyring-saved', changeId });
-      return;
-    }
+    // Without either of them, the member refuses all changes.
+    if (keyring === undefined || onKeyringChange === undefined) return;
     const saving = this.#saving.then(() => onKeyringChange(keyring));
     this.#saving = saving.then(
       () => input({ type: 'keyring-saved', changeId }),

@@ -191,7 +191,7 @@ export class SerfHost {
   }
 
   #createCore(): SerfCore {
-    const { wire, rng } = this.#options;
+    const { wire, rng, onKeyringChange } = this.#options;
     const keyring = this.#keyring;
     const swimCodec = createMemberlistCodec({
       ...wire,
@@ -204,7 +204,7 @@ export class SerfHost {
       rng: rng ?? createSystemRng(),
       isSnapshotEnabled: this.#options.snapshotPath !== undefined,
       replaysOldEvents: this.#options.replaysOldEvents ?? false,
-      ...(keyring === undefined ? {} : { keyring: adaptKeyring(keyring) }),
+      ...(keyring && { keyring: adaptKeyring(keyring, onKeyringChange !== undefined) }),
       ...guardedChecks(this.#options, this.#logger),
     });
   }

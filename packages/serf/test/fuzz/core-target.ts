@@ -165,7 +165,7 @@ class ExaminedSerf {
       codec,
       swimCodec,
       rng: seededRng(7),
-      keyring: adaptKeyring(keyring),
+      keyring: adaptKeyring(keyring, true),
       isSnapshotEnabled: true,
     });
     this.#before = this.#core.stats();

@@ -16,8 +16,9 @@ export interface MergeCheck {
 
 /**
  * The hooks of the protocol that runs on top of SWIM, for example Serf. Every method is optional
- * and synchronous. It is called from within the core, so it must not throw and must not call the
- * core. Inputs for the core must wait until the core's current call has returned.
+ * and synchronous. It is called from within the core, so it must not call the core. Inputs for the
+ * core must wait until the core's current call has returned. `createSwim` logs the errors of hooks; a
+ * delegate that is given to `SwimCore` itself must not throw.
  *
  * @remarks The core returns its event effects only after all delegate calls of the same step. A
  * delegate that needs member changes and messages in their true order must use `onMemberEvent`.

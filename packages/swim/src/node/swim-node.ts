@@ -34,6 +34,7 @@ import { checkMeta, checkPeers } from './check-arguments.js';
 import { checkLabelChosen } from './check-label.js';
 import { commandResult, joinError, type SwimSuccess } from './command-result.js';
 import { emitEvents } from './emit-events.js';
+import { guardedDelegate } from './host-delegate.js';
 import { JoinLog } from './join-log.js';
 import { labelledCodec } from './labelled-codec.js';
 import { createNetworkTransport } from './network-transport.js';
@@ -100,7 +101,7 @@ class SwimNode extends HubSource<SwimEvents> implements Swim {
       config: this.config,
       codec: labelledCodec(options.codec ?? createMemberlistCodec(options.wire)),
       rng: this.#rng,
-      ...(options.delegate === undefined ? {} : { delegate: options.delegate }),
+      ...(options.delegate && { delegate: guardedDelegate(options.delegate, logger) }),
     });
     const { bind = DEFAULT_BIND, advertise } = options;
     const transport =

@@ -6,4 +6,11 @@ export const mistakes = [
     replacement: 'heard;\n  if (false) {',
     test: 'test/rules.test.ts',
   },
+  {
+    name: 'a veto that throws admits the member',
+    file: 'node/host-delegate.ts',
+    text: 'rule === vetoRule ?',
+    replacement: 'false ?',
+    test: 'test/delegate-faults.test.ts',
+  },
 ];

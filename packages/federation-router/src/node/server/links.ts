@@ -2,7 +2,7 @@ import { createAreaTransport } from '@konsul/area-transport';
 import { datacenterOfMember } from '@konsul/area-transport/internal';
 import { type Hello, RpcError } from '@konsul/rpc';
 import { type Endpoint, formatEndpoint, type Metrics } from '@konsul/runtime/internal';
-import { createSerf, type Serf, type SerfMember } from '@konsul/serf';
+import { createSerf, type Serf, type SerfMember, sharedKeyring } from '@konsul/serf/internal';
 import { attachPool } from '../attach-pool.js';
 import type { ServerParts } from './parts.js';
 import { checkAddresses, type LinkState, rejoinRestarted, stayJoined } from './stay-joined.js';
@@ -21,6 +21,7 @@ export class Links {
   readonly areas: Map<string, Serf> = new Map();
   readonly #parts: ServerParts;
   readonly #onChange: () => void;
+  readonly #keys: ReturnType<typeof sharedKeyring>;
   readonly #links: Map<string, Link> = new Map();
   /** Includes the pools that are starting or leaving. */
   readonly #running: Set<Serf> = new Set();
@@ -33,7 +34,8 @@ export class Links {
   constructor(parts: ServerParts, onChange: () => void) {
     this.#parts = parts;
     this.#onChange = onChange;
-    const { peers, datacenter } = parts.options;
+    const { peers, datacenter, gossip = {} } = parts.options;
+    this.#keys = sharedKeyring(gossip);
     this.#own = new Map(Object.entries(peers)).get(datacenter) ?? [];
   }
 
@@ -124,6 +126,7 @@ export class Links {
     const metrics = areaMetrics(host.metrics, peerDatacenter);
     const serf = createSerf({
       ...gossip,
+      ...this.#keys,
       profile: gossip?.profile ?? 'wan',
       name: `${name}.${datacenter}`,
       defaultPort: localEndpoint.port,

@@ -12,7 +12,7 @@ import { DATACENTER_NAME } from '../../core/advert.js';
 import { refuseOption } from '../../errors.js';
 import type { FederatedServerOptions } from '../../federated-server.js';
 
-const GOSSIP_KEYS = ['tags', 'profile', 'tuning', 'swim', 'keyring', 'lookup'];
+const GOSSIP_KEYS = ['tags', 'profile', 'tuning', 'swim', 'keyring', 'onKeyringChange', 'lookup'];
 const WILDCARDS = ['0.0.0.0', '::'];
 const LOOPBACK = /^(127(\.\d+){3}|::1|localhost)$/i;
 const TLS_MISSING =

@@ -52,9 +52,10 @@ export function serfOptionsOf(parts: SerfOptionsParts): SerfOptions {
     ...given('advertise', addresses.advertise),
     ...given('keyring', keyring),
     ...given('snapshotPath', settings.snapshotPath),
-    ...(keyringFile === undefined
-      ? {}
-      : { onKeyringChange: (changed) => saveKeyring(keyringFile, changed, host) }),
+    // As in Serf, an agent without a keyring file changes its keys in memory only.
+    onKeyringChange: async (changed) => {
+      if (keyringFile !== undefined) await saveKeyring(keyringFile, changed, host);
+    },
     tuning: tuningOf(settings),
   };
 }

@@ -1,4 +1,10 @@
-import { isSerfError, type KeyOptions, type KeyResult, type Serf } from '@konsul/serf';
+import {
+  isSerfError,
+  type KeyOptions,
+  type KeyResult,
+  type Serf,
+  tallyOf,
+} from '@konsul/serf/internal';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { bind, type ServerModule, type ServerParts } from '../../../../cluster/server-module.js';
 import { RequestError } from '../../../../request/request-error.js';
@@ -90,11 +96,11 @@ async function operate(
       case 'list':
         return await keys.list(options);
       case 'install':
-        return await keys.install(bytes, options);
+        return await tallyOf(keys.install(bytes, options));
       case 'use':
-        return await keys.use(bytes, options);
+        return await tallyOf(keys.use(bytes, options));
       case 'remove':
-        return await keys.remove(bytes, options);
+        return await tallyOf(keys.remove(bytes, options));
       default:
         throw new RequestError('INVALID', `there is no keyring operation "${operation}"`);
     }
