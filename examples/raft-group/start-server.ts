@@ -24,7 +24,8 @@ export interface ServerOptions<Result> {
   readonly directory: string;
   readonly stateMachine: StateMachine<Result>;
   readonly logger: Logger;
-  readonly tls?: TlsCredentials;
+  /** Required on a real network. With `false`, everybody who reaches the port can take over the group. */
+  readonly tls?: TlsCredentials | false;
   /** The address to listen on. Default: all of IPv4. */
   readonly host?: string;
 }
@@ -43,9 +44,9 @@ export async function startServer<Result>(
   const id = await loadServerId({ directory, disk, rng });
   const address = `${name}:${port}`;
   const identity = { datacenter: clusterId, nodeName: name };
-  const ports = { identity, tls, network, clock };
-  const listener = createPortListener({ ...ports, host, port, logger });
-  const pool = createConnectionPool({ ...ports, rng });
+  const ports = { identity, network, clock };
+  const listener = createPortListener({ ...ports, tls, host, port, logger });
+  const pool = createConnectionPool({ ...ports, tls: tls || undefined, rng });
   await listener.listen();
 
   const owner = { clusterId, nodeId: id, rng };

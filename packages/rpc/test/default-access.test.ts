@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { createAuthority } from '../../../test/support/certificate-authority.js';
 import {
+  createPortListener,
   createProtocolStreamTransport,
   createTlsCredentials,
   type ProtocolStreamTransportOptions,
@@ -40,10 +41,44 @@ test('only the servers of the own datacenter open a stream', async () => {
 
 test.each<Partial<ProtocolStreamTransportOptions>>([
   { fromDatacenters: ['dc1', 'dc2'] },
-  { peerOf: (endpoint) => endpoint },
+  { fromDatacenters: ['dc1', 'dc2'], peerOf: (endpoint) => endpoint },
 ])('a group spans datacenters with %o', async (options) => {
   const open = await raftPort(options);
   expect(await open('server.dc2.consul', 'dc2')).toBe('accepted');
+});
+
+test('peerOf demands the datacenters whose servers may open a stream', async () => {
+  const peerOf: ProtocolStreamTransportOptions['peerOf'] = (endpoint) => endpoint;
+  await expect(raftPort({ peerOf })).rejects.toThrow(/INVALID_CONFIG.*Add fromDatacenters/);
+  const open = await raftPort({ peerOf, fromDatacenters: ['dc1'] });
+  expect(await open('blog.test')).toBe('WRONG_CERTIFICATE');
+});
+
+// These listeners are never started, so they bind no address.
+test.each(['0.0.0.0', '::', '192.0.2.1', 'db.test', '127.0.0.1.test'])(
+  'a port at %s demands a choice about TLS',
+  async (host) => {
+    const options = { host, port: 0, identity: { nodeName: 'a' } };
+    expect(() => createPortListener(options)).toThrow(/INVALID_CONFIG.*tls: false/);
+    const network = { datagram: expect.unreachable, stream: expect.unreachable };
+    for (const choice of [{ tls: false }, { tls: await tlsOf('a.test') }, { network }] as const)
+      await createPortListener({ ...options, ...choice }).close();
+  },
+);
+
+test.each(['127.0.0.1', '::1', 'LocalHost', '::ffff:127.0.0.1'])(
+  'a port at %s needs no choice about TLS',
+  (host) => {
+    expect(() => createPortListener({ host, port: 0, identity: { nodeName: 'a' } })).not.toThrow();
+  },
+);
+
+test('a port with tls: false accepts plain connections', async () => {
+  const { listener, peer } = await cluster.server({}, { listener: { tls: false } });
+  const seen = Promise.withResolvers<string>();
+  listener.handle({ protocol: 'own' }, ({ hello }) => seen.resolve(hello.datacenter));
+  await cluster.pool().pool.open(peer, 'own');
+  expect(await seen.promise).toBe('dc1');
 });
 
 test.each([

@@ -185,7 +185,7 @@ async function listenAt(
     port,
     isExclusive: true,
     identity,
-    tls: options.tls,
+    tls: options.tls ?? false,
     isTlsRequired: false,
     // The workers of a machine share an address.
     connectionCountPerSourceMax: 1024,

@@ -2,7 +2,6 @@ import { createServer as createTcpServer, type Server, type Socket } from 'node:
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:tls';
 import {
   type Clock,
-  checkOptions,
   createOccasionalLog,
   disposable,
   type Endpoint,
@@ -24,7 +23,7 @@ import type { AcceptRejectReason } from '../core/accept-handshake.js';
 import type { PeerIdentity } from '../core/hello.js';
 import { encodeFrame } from '../core/index.js';
 import { answererIdentity, isPacedBy } from '../core/transfer/transfer-frame.js';
-import { RpcError, refuseOption } from '../errors.js';
+import { RpcError } from '../errors.js';
 import { resolveIdentity } from '../identity.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import { acceptedConnectionOf } from './accepted-connection.js';
@@ -34,7 +33,7 @@ import { DatacenterLimits } from './datacenter-limits.js';
 import type { DialledConnection } from './dialer.js';
 import { HandshakeGate } from './handshake-gate.js';
 import { watchIdle } from './idle-socket.js';
-import { PORT_RULES, type PortListenerOptions } from './port-options.js';
+import { type CheckedPortOptions, checkedPortOptions, type PortListenerOptions } from './port-options.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
 import { RefusalLog } from './refusal-log.js';
 import {
@@ -112,13 +111,12 @@ const DEFAULT_CONNECTION_COUNT_MAX = 4096;
  * @throws RpcError `INVALID_CONFIG`.
  */
 export function createPortListener(options: PortListenerOptions): PortListener {
-  checkOptions(options, PORT_RULES, refuseOption);
-  return disposable(new Listener(options));
+  return disposable(new Listener(checkedPortOptions(options)));
 }
 
 class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   onUnserved: PortListener['onUnserved'];
-  readonly #options: PortListenerOptions;
+  readonly #options: CheckedPortOptions;
   readonly #identity: PeerIdentity;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -141,7 +139,7 @@ class Listener implements Omit<PortListener, keyof AsyncDisposable> {
   #areStrangersHeard = false;
   #areStrangersWanted: boolean;
 
-  constructor(options: PortListenerOptions) {
+  constructor(options: CheckedPortOptions) {
     this.#options = options;
     this.#areStrangersWanted = options.areStrangersHeard === true;
     this.#identity = resolveIdentity(options.identity);

@@ -1,11 +1,14 @@
 import {
   type Clock,
+  checkOptions,
+  isLoopbackHost,
   type Logger,
   type Metrics,
   type Network,
   type OptionRules,
   option,
 } from '@konsul/runtime/internal';
+import { refuseOption } from '../errors.js';
 import { type IdentityOptions, identityRule } from '../identity.js';
 import { type TlsCredentials, tlsRule } from './tls-options.js';
 
@@ -22,8 +25,11 @@ export interface PortListenerOptions {
   readonly isExclusive?: boolean;
   /** The identity that this process shows to its peers. */
   readonly identity: IdentityOptions;
-  /** Certificates for TLS. Default none. TLS 1.2 or newer is required. */
-  readonly tls?: TlsCredentials | undefined;
+  /**
+   * Certificates for TLS 1.2 or newer. With `false`, everybody who reaches the port can use its protocols.
+   * Required unless the port is on loopback, or has `network`.
+   */
+  readonly tls?: TlsCredentials | false | undefined;
   /** Refuses connections without TLS. Default true when `tls` is given. */
   readonly isTlsRequired?: boolean;
   /**
@@ -57,11 +63,11 @@ export interface PortListenerOptions {
   readonly metrics?: Metrics;
 }
 
-export const PORT_RULES: OptionRules<PortListenerOptions> = {
+const PORT_RULES: OptionRules<PortListenerOptions> = {
   required: { host: option.text, port: option.integer(0, 65_535), identity: identityRule },
   optional: {
     isExclusive: option.flag,
-    tls: tlsRule,
+    tls: (value, key) => (value === false ? undefined : tlsRule(value, key)),
     isTlsRequired: option.flag,
     areStrangersHeard: option.flag,
     handshakeTimeoutMs: option.anything,
@@ -75,3 +81,21 @@ export const PORT_RULES: OptionRules<PortListenerOptions> = {
     metrics: option.metrics,
   },
 };
+
+const TLS_MISSING =
+  'tls is missing, and other machines can reach this port. ' +
+  'Add tls: createTlsCredentials({ certificatePem, privateKeyPem, authorityPem }). ' +
+  'Or add tls: false, so that everybody who reaches the port can use its protocols';
+
+/** The options of a listener, in which a port without TLS has no `tls`. */
+export interface CheckedPortOptions extends PortListenerOptions {
+  readonly tls: TlsCredentials | undefined;
+}
+
+/** @throws RpcError `INVALID_CONFIG`. */
+export function checkedPortOptions(options: PortListenerOptions): CheckedPortOptions {
+  checkOptions(options, PORT_RULES, refuseOption);
+  const { host, network, tls } = options;
+  if (tls === undefined && network === undefined && !isLoopbackHost(host)) refuseOption(TLS_MISSING);
+  return { ...options, tls: tls || undefined };
+}

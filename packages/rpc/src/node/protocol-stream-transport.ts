@@ -30,7 +30,7 @@ export interface ProtocolStreamTransportOptions {
   readonly area?: string;
   /**
    * Accepts only servers of these datacenters, see {@link ProtocolRoute}. Default: the pool's own
-   * datacenter, or with `peerOf` every peer that the port accepts.
+   * datacenter. Required with `peerOf`.
    */
   readonly fromDatacenters?: readonly string[];
   /**
@@ -75,6 +75,10 @@ export function createProtocolStreamTransport(
   options: ProtocolStreamTransportOptions,
 ): StreamTransport & AsyncDisposable {
   checkOptions(options, RULES, refuseOption);
+  if (options.peerOf !== undefined && options.fromDatacenters === undefined)
+    refuseOption(
+      "peerOf may dial other datacenters. Add fromDatacenters with all whose servers may open a stream, such as ['dc1', 'dc2']",
+    );
   return disposable(new ProtocolStreams(options));
 }
 
@@ -94,16 +98,14 @@ class ProtocolStreams implements StreamTransport {
   }
 
   async listen(accept: (stream: ByteStream) => void, options?: ListenOptions): Promise<Endpoint> {
-    const { protocol, area = '', listener, pool, peerOf, isEncrypted, requiresTls } = this.#options;
-    // Without `peerOf`, this transport dials only its own datacenter.
-    const dialled = peerOf === undefined ? [pool.identity.datacenter] : undefined;
-    const { fromDatacenters = dialled } = this.#options;
+    const { protocol, area = '', listener, pool, isEncrypted, requiresTls } = this.#options;
+    const { fromDatacenters = [pool.identity.datacenter] } = this.#options;
     const route: ProtocolRoute = {
       protocol,
       area,
       // No handler sees the hello, and the port counts traffic by its datacenter.
       hidesUnprovenDatacenter: false,
-      ...(fromDatacenters === undefined ? {} : { fromDatacenters }),
+      fromDatacenters,
       ...(isEncrypted === undefined ? {} : { isEncrypted }),
       ...(requiresTls === undefined ? {} : { requiresTls }),
     };

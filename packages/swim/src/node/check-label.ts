@@ -1,10 +1,8 @@
-import type { Endpoint } from '@konsul/runtime';
+import { type Endpoint, isLoopbackHost } from '@konsul/runtime/internal';
 import { refuseOption } from '../errors.js';
 import { keyringOf } from '../keyring.js';
 import type { SwimTransport } from '../transport.js';
 import type { MemberlistCodecOptions } from '../wire/memberlist-codec.js';
-
-const LOOPBACK = /^(localhost|::1|(::ffff:)?127(\.\d+){3})$/i;
 
 /**
  * Demands a label or a key from a member that other machines can reach by the default transport.
@@ -16,7 +14,7 @@ export function checkLabelChosen(
   { bind, transport }: { readonly bind?: Endpoint; readonly transport?: SwimTransport },
   { label, keyring = [] }: MemberlistCodecOptions = {},
 ): void {
-  if (transport !== undefined || LOOPBACK.test(bind?.host ?? '')) return;
+  if (transport !== undefined || isLoopbackHost(bind?.host ?? '')) return;
   if (label !== undefined || keyringOf(keyring).cipherKeys().length > 0) return;
   refuseOption(
     'a member that other machines can reach needs a label or a key, or two clusters merge when one ' +

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import {
   checkOptions,
+  isLoopbackHost,
   normalizeOptions,
   type OptionRule,
   type OptionRules,
@@ -14,7 +15,6 @@ import type { FederatedServerOptions } from '../../federated-server.js';
 
 const GOSSIP_KEYS = ['tags', 'profile', 'tuning', 'swim', 'keyring', 'onKeyringChange', 'lookup'];
 const WILDCARDS = ['0.0.0.0', '::'];
-const LOOPBACK = /^(127(\.\d+){3}|::1|localhost)$/i;
 const TLS_MISSING =
   'tls is missing, and other machines can reach this server. ' +
   'Add tls: createTlsCredentials({ certificatePem, privateKeyPem, authorityPem }), with a CA that no other federation uses. ' +
@@ -87,7 +87,7 @@ export function readOptions(given: FederatedServerOptions): FederatedServerOptio
   if (advertise === undefined && isIP(bind.host) === 0) {
     refuseOption(`bind.host must be an IP address unless advertise is given; it is "${bind.host}"`);
   }
-  const isLocal = [bind, advertise ?? bind].every(({ host }) => LOOPBACK.test(host));
+  const isLocal = [bind, advertise ?? bind].every(({ host }) => isLoopbackHost(host));
   if (!isLocal && options.network === undefined && options.tls !== false && !options.tls)
     refuseOption(TLS_MISSING);
   for (const [key, value] of Object.entries(gossip)) {
