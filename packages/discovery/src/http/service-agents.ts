@@ -48,12 +48,13 @@ interface AgentMethods {
 /**
  * Creates agents for node:http, axios and got. They choose an instance for each request to a name
  * such as `http://web.service.global.consul/`, and keep connections to each instance. Requests to
- * other hosts go there as with any agent.
+ * other hosts go there as with any agent. A request for a service that is addressed to a proxy, as axios
+ * does with `HTTP_PROXY`, fails with INVALID_CONFIG before anything is sent.
  *
  * @example
  * ```ts
  * const { http, https } = createServiceAgents();
- * await axios.get('http://web.service.consul/', { httpAgent: http, httpsAgent: https });
+ * await axios.get('http://web.service.consul/', { httpAgent: http, httpsAgent: https, proxy: false });
  * await got('http://web.service.consul/', { agent: { http, https } });
  * ```
  * @throws DiscoveryError INVALID_CONFIG for a wrong option, at the latest at the first request to a
@@ -84,6 +85,13 @@ export function agentsFor(services: CalledServices, connection: AgentOptions = {
   });
 }
 
+/** The name of the service that a request to a proxy is for. Such a request has a whole URL as its path. */
+function proxiedService(host: string, path: string): string | undefined {
+  const name = path.startsWith('/') ? undefined : URL.parse(path)?.hostname;
+  if (name === undefined || name === host.toLowerCase()) return undefined;
+  return parseServiceHost(name) === undefined ? undefined : name;
+}
+
 /** Makes the agent replace a service's name by an instance's address, before it looks for a socket. */
 function route<Agent extends HttpAgent>(
   given: Agent,
@@ -98,6 +106,12 @@ function route<Agent extends HttpAgent>(
   agent.addRequest = (request, options) => {
     const name = options.host ?? '';
     const host = options.socketPath ? undefined : parseServiceHost(name);
+    const proxied = proxiedService(name, options.path ?? '');
+    if (proxied !== undefined) {
+      // Sending it to an instance instead would give that the proxy's password.
+      const text = `the request for ${proxied} would go to a proxy, with its credentials. Give axios proxy: false, or add the name to NO_PROXY`;
+      return request.onSocket(undefined, new DiscoveryError('INVALID_CONFIG', text));
+    }
     if (host === undefined) return addRequest(request, options);
     const servername = options.servername ?? name.replace(/\.$/, '');
     const lookup = options.lookup ?? lookUpHost;
