@@ -20,7 +20,8 @@ import type { ConnectionOptions } from './node/connection-settings.js';
 import { keepProcessAlive } from './node/keep-alive.js';
 import { type Context, type DurationOption, refuse, waitRule } from './recipes/context.js';
 import { KeyValue } from './recipes/key-value.js';
-import { type LeaderWork, lead } from './recipes/lead.js';
+import { type LeaderWork, type LeadOptions, lead } from './recipes/lead.js';
+import { fencesOf } from './recipes/leader-writes.js';
 import { acquireLock, type Lock, type LockOptions } from './recipes/lock.js';
 import { type RegisterOptions, type Registration, register } from './recipes/registration.js';
 import { type WatchableRouteName, type WatchOptions, watchRoute } from './recipes/watch.js';
@@ -147,7 +148,8 @@ export class Client extends ApiClient implements AsyncDisposable {
 
   /**
    * Runs `work` while this process is the leader among all that name the key. If the leadership is
-   * lost, the term's signal is aborted; when the work has ended, the process stands again.
+   * lost, the term's signal is aborted, and so are the work's writes through a client; when the work has
+   * ended, the process stands again.
    *
    * @returns the result of work that ends by itself, or undefined after `options.signal` or `close`.
    * @throws an error of the work, or as {@link lock}.
@@ -155,7 +157,7 @@ export class Client extends ApiClient implements AsyncDisposable {
   lead<Result>(
     key: string,
     work: LeaderWork<Result>,
-    options: LockOptions = {},
+    options: LeadOptions = {},
   ): Promise<Result | undefined> {
     return this.#context.keepAlive(lead(this.#context, key, work, options));
   }
@@ -174,7 +176,7 @@ export class Client extends ApiClient implements AsyncDisposable {
     name: string,
     options: UntypedOptions,
   ): Promise<Answer<Body>> {
-    const call = linkedController(options.signal, this.#closed.signal);
+    const call = linkedController(options.signal, this.#closed.signal, ...fencesOf(name, options));
     try {
       const { timeoutMs = isPatient(name, options) ? 0 : this.#timeoutMs } = options;
       return await super.send<Body>(name, { ...options, timeoutMs, signal: call.signal });

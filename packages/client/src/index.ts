@@ -15,7 +15,7 @@ export type {
   KvWatchOptions,
   KvWriteOptions,
 } from './recipes/key-value.js';
-export type { LeaderWork } from './recipes/lead.js';
+export type { LeaderWork, LeadOptions } from './recipes/lead.js';
 export type { LiveValue } from './recipes/live-value.js';
 export type { Lock, LockOptions, Term } from './recipes/lock.js';
 export type { RegisterOptions, Registration } from './recipes/registration.js';

@@ -1,31 +1,56 @@
-import { option } from '@konsul/runtime/internal';
+import { type OptionRules, option } from '@konsul/runtime/internal';
 import { linkedController, sleepUntil } from '../calls/timers.js';
-import { CALL_MS_MAX, type Context, checkArgument } from './context.js';
-import { Contender, type HeldLock, type LockOptions, type Term } from './lock.js';
+import { CALL_MS_MAX, type Context, checkArgument, checkedOptions } from './context.js';
+import { leaderSignals, withFencedWrites } from './leader-writes.js';
+import {
+  Contender,
+  type HeldLock,
+  LOCK_NAMES,
+  LOCK_RULES,
+  type LockOptions,
+  type Term,
+} from './lock.js';
 
 /** The work of a leader. It must end soon after the term's signal is aborted. */
 export type LeaderWork<Result> = (term: Term) => Result | Promise<Result>;
+
+export interface LeadOptions extends LockOptions {
+  /**
+   * Whether the loss of the lock aborts the writes that the work begins through a client, and its waits for
+   * other locks, until the work settles. Calls of `/v1/agent/` and `/v1/session/` go on. An abort cannot
+   * take back a write that has reached the agent, so it replaces no fencing token. Default true.
+   */
+  readonly fencesWrites?: boolean | undefined;
+}
+
+const RULES: OptionRules<LeadOptions> = {
+  required: {},
+  optional: { ...LOCK_RULES.optional, fencesWrites: option.flag },
+};
 
 /** Runs work whenever this process leads, until the work ends by itself or the campaign is ended. */
 export async function lead<Result>(
   context: Context,
   key: string,
   work: LeaderWork<Result>,
-  options: LockOptions,
+  options: LeadOptions,
 ): Promise<Result | undefined> {
   checkArgument('work', work, option.callback);
-  const contender = new Contender(context, key, options);
-  const campaign = linkedController(contender.signal, context.closing);
+  const given = checkedOptions(options, RULES, LOCK_NAMES);
+  const contender = new Contender(context, key, given);
+  const campaign = linkedController(given.signal, context.closing);
+  // Within another leader's work, the loss of that lock is an error of this call.
+  const waiting = linkedController(campaign.signal, ...leaderSignals());
   let lock: HeldLock | undefined;
 
   const run = async (): Promise<Result | undefined> => {
     for (;;) {
-      lock = await contender.acquire(campaign.signal).catch((error: unknown) => {
+      lock = await contender.acquire(waiting.signal).catch((error: unknown) => {
         if (campaign.signal.aborted) return undefined;
         throw error;
       });
       if (lock === undefined) return undefined;
-      const outcome = await serveTerm(lock, work, campaign.signal);
+      const outcome = await serveTerm(lock, work, campaign.signal, given);
       if (outcome !== undefined) return outcome.result;
       if (!campaign.signal.aborted)
         context.logger.warn('the leadership is lost', { key, error: lock.signal.reason });
@@ -57,19 +82,19 @@ async function serveTerm<Result>(
   lock: HeldLock,
   work: LeaderWork<Result>,
   campaign: AbortSignal,
+  { fencesWrites = true }: LeadOptions,
 ): Promise<{ readonly result: Result } | undefined> {
   const term = linkedController(lock.signal, campaign);
   const { signal } = term;
   try {
     signal.throwIfAborted();
-    const result = await work({
-      signal,
-      fencingToken: lock.fencingToken,
-      sessionId: lock.sessionId,
-    });
+    const run = (): Result | Promise<Result> =>
+      work({ signal, fencingToken: lock.fencingToken, sessionId: lock.sessionId });
+    // The term's signal also aborts at `close`, while the lock is still held for a last write.
+    const result = await (fencesWrites ? withFencedWrites(lock.signal, run) : run());
     return signal.aborted ? undefined : { result };
   } catch (error) {
-    if (signal.aborted && isAbort(error, signal)) return undefined;
+    if ([signal, lock.signal].some((one) => one.aborted && isAbort(error, one))) return undefined;
     throw error;
   } finally {
     await lock.release();

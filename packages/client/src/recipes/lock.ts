@@ -1,3 +1,4 @@
+import type { OptionNames } from '@konsul/runtime/core/internal';
 import { type OptionRules, option } from '@konsul/runtime/internal';
 import type { KvPair } from '../api/kv.js';
 import type { Answer } from '../calls/answer.js';
@@ -16,6 +17,7 @@ import {
 } from './context.js';
 import { acquireGlobalLock, releaseGlobalLock, takesGlobalLock } from './global-lock.js';
 import { keyOf } from './key-value.js';
+import { leaderSignals } from './leader-writes.js';
 import { Lease } from './lease.js';
 import { OVERLOAD_STATUSES, outlastOverload, RetryPolicy } from './retry.js';
 import { readAttempts } from './watch.js';
@@ -64,7 +66,7 @@ const LOCK_FLAGS = 0x2ddccbc058a50c18n;
 /** A key counts as one that cannot be locked after so many refusals by servers that work. */
 const REFUSAL_COUNT_MAX = 5;
 
-const RULES: OptionRules<LockOptions> = {
+export const LOCK_RULES: OptionRules<LockOptions> = {
   required: {},
   optional: {
     ttl: durationRule,
@@ -78,7 +80,7 @@ const RULES: OptionRules<LockOptions> = {
 
 const OWN_DATACENTER =
   'a lock is taken in the datacenter of the agent, or in all for a key below global/';
-const NAMES = {
+export const LOCK_NAMES: Omit<OptionNames, 'known'> = {
   call: 'a lock',
   aliases: { ttlMs: 'ttl', sessionTTL: 'ttl' },
   refused: {
@@ -109,15 +111,10 @@ export class Contender {
 
   /** @throws ApiError `INVALID_ARGUMENT`. */
   constructor(context: Context, key: string, options: LockOptions) {
-    this.#options = checkedOptions(options, RULES, NAMES);
+    this.#options = options;
     this.#context = context;
     this.#key = keyOf(key);
     this.#policy = new RetryPolicy(context);
-  }
-
-  /** The option `signal`. */
-  get signal(): AbortSignal | undefined {
-    return this.#options.signal;
   }
 
   /**
@@ -349,8 +346,9 @@ export async function acquireLock(
   key: string,
   options: LockOptions,
 ): Promise<Lock> {
-  const contender = new Contender(context, key, options);
-  const waiting = linkedController(contender.signal, context.closing);
+  const given = checkedOptions(options, LOCK_RULES, LOCK_NAMES);
+  const contender = new Contender(context, key, given);
+  const waiting = linkedController(given.signal, context.closing, ...leaderSignals());
   const acquiring = contender.acquire(waiting.signal).finally(() => waiting.abort());
   const forget = context.onClose(() =>
     acquiring.then(
