@@ -207,8 +207,8 @@ test("each adapter fits its framework's option without a cast", () => {
   const options = (cluster: Cluster, store: Store, Base: typeof session.Store) => [
     { secret: '', store: sessionStore(store, { Store: Base }) } satisfies session.SessionOptions,
     { secret: '', store: sessionStore(store) } satisfies FastifySessionOptions,
-    { store: keyvStore(store, { bytesMax: Infinity }) } satisfies Keyv5Options,
-    { store: keyvStore(store, { bytesMax: Infinity }) } satisfies Keyv6Options,
+    { store: keyvStore(store, { name: 'keyv', bytesMax: Infinity }) } satisfies Keyv5Options,
+    { store: keyvStore(store, { name: 'keyv', bytesMax: Infinity }) } satisfies Keyv6Options,
     { store: rateLimitStore(store, { name: 'api' }) } satisfies Partial<RateLimitOptions>,
     { adapter: clusterAdapter(cluster) } satisfies Partial<ServerOptions>,
   ];

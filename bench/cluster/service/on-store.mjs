@@ -18,7 +18,7 @@ const excessOf = (callerCount) => (callerCount === 1 ? 1_000 : 5);
 
 await serve({
   sessions: sessionStore(store, { Store: session.Store }),
-  pages: keyvStore(store, { bytesMax: Infinity, maxAgeMs: isTuned ? 1_000 : 0 }),
+  pages: keyvStore(store, { name: 'keyv', bytesMax: Infinity, maxAgeMs: isTuned ? 1_000 : 0 }),
   limits: (name, callerCount) =>
     rateLimitStore(store, isTuned ? { name, excessPerProcess: excessOf(callerCount) } : { name }),
 });

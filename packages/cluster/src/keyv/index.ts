@@ -15,7 +15,7 @@ const PAGE_LENGTH = 200;
 
 /** The options of {@link keyvStore}. */
 export interface KeyvStoreOptions extends AdapterTimeout {
-  /** The name of the map. Default `keyv`. */
+  /** The name of the map. Default `keyv`. Required with `bytesMax: Infinity`. */
   readonly name?: string | undefined;
   /**
    * The memory of the map, at which it evicts the keys that expire first. All adapters with one `name`
@@ -31,7 +31,11 @@ export interface KeyvStoreOptions extends AdapterTimeout {
 
 const NO_BOUND =
   'keyvStore needs the option bytesMax. For a cache, add bytesMax: 64 * 2 ** 20, at which it evicts keys. ' +
-  'If no key may be evicted, add bytesMax: Infinity; the map can then fill the store, which refuses all new data';
+  'If no key may be evicted, add bytesMax: Infinity and a name; the map can then fill the store, which refuses all new data';
+
+const NO_NAME =
+  "keyvStore with bytesMax: Infinity needs a name, since caches evict keys from the default map. Add one, such as name: 'settings'. " +
+  "If the keys are in the default map already, add name: 'keyv', and give every cache another name";
 
 const RULES: OptionRules<Partial<KeyvStoreOptions>> = {
   required: {},
@@ -164,7 +168,9 @@ export function keyvStore(store: StoreCalls, options: KeyvStoreOptions): KeyvSto
   const given = checked(options, RULES);
   const { name = 'keyv', bytesMax } = given;
   if (String(bytesMax ?? '').trim() === '') refuseOption(NO_BOUND);
-  const bound = Number(bytesMax) === Infinity ? {} : { bytesMax };
+  const isUnbounded = Number(bytesMax) === Infinity;
+  if (isUnbounded && given.name === undefined) refuseOption(NO_NAME);
+  const bound = isUnbounded ? {} : { bytesMax };
   const log = logOf(store);
   return new KeyvStore(store.map(name, bound), {
     limits: limitsOf(given),

@@ -155,6 +155,20 @@ test.each([undefined, {}, { bytesMax: '' }])('bytesMax is required: %j', (option
   expect(() => keyvStore(store, options)).toThrow(/bytesMax: 64 \* 2 \*\* 20.*bytesMax: Infinity/);
 });
 
+test.each([Infinity, 'Infinity'])('bytesMax: %s needs a name', (bytesMax) => {
+  expect(() => keyvStore(store, { bytesMax })).toThrow(/INVALID_CONFIG.*name: 'keyv'/);
+});
+
+test("a cache evicts nothing from a named map, and the name 'keyv' has the default's keys", async () => {
+  const settings = new Keyv5({ store: keyvStore(store, { name: newName(), bytesMax: Infinity }) });
+  const cache = new Keyv5({ store: keyvStore(store, { bytesMax: 1_024 }) });
+  await settings.set('theme', 'x'.repeat(2_000));
+  await cache.set('page', 1);
+  expect(await settings.get('theme')).toHaveLength(2_000);
+  const kept = new Keyv5({ store: keyvStore(store, { name: 'keyv', bytesMax: Infinity }) });
+  expect(await kept.get('page')).toBe(1);
+});
+
 test('bytesMax may be Infinity from the environment', async () => {
   const adapter = keyvStore(store, { name: newName(), bytesMax: 'Infinity' });
   await adapter.set('setting', 'kept');

@@ -12,7 +12,7 @@ test('without a majority, each call of an adapter ends after its timeoutMs', asy
   for (const { name } of others) sim.world.crash(name);
   await sim.sleep(1_000);
   const limits = rateLimitStore(store, { name: 'limits', timeoutMs: '200' });
-  const cache = keyvStore(store, { bytesMax: Infinity, timeoutMs: 200 });
+  const cache = keyvStore(store, { name: 'keyv', bytesMax: Infinity, timeoutMs: 200 });
   const sessions = sessionStore(store, { timeoutMs: 200 });
   const sessionCalls = [
     ['get', 'a'],
@@ -46,7 +46,7 @@ test('without a majority, each call of an adapter ends after its timeoutMs', asy
 });
 
 test.each([
-  [keyvStore, { bytesMax: Infinity }],
+  [keyvStore, { name: 'keyv', bytesMax: Infinity }],
   [rateLimitStore, { name: 'limits' }],
   [sessionStore, {}],
 ])('%o names a wrong argument', (adapter, required) => {

@@ -120,7 +120,7 @@ test('sessions and Keyv work with a wrapper that has only map and transaction', 
   const wrapper = { map: store.map, transaction: store.transaction };
   await adapterOf(wrapper)('touch', RENEWED);
   expect(await other('get')).toEqual(RENEWED);
-  const cache = keyvStore(wrapper, { bytesMax: Infinity });
+  const cache = keyvStore(wrapper, { name: 'keyv', bytesMax: Infinity });
   expect(await sim.run(() => cache.set('k', 'v').then(() => cache.get('k')))).toBe('v');
 });
 

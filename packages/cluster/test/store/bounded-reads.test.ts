@@ -16,7 +16,7 @@ test('a member that is cut off answers until the bound has passed, but not for a
   const options = { maxAgeMs: 1_500, timeoutMs: 50 };
   const [map, cache] = [
     store.map('m'),
-    keyvStore(store, { bytesMax: Infinity, maxAgeMs: '1500', timeoutMs: 50 }),
+    keyvStore(store, { name: 'keyv', bytesMax: Infinity, maxAgeMs: '1500', timeoutMs: 50 }),
   ];
   const get = (key) => sim.run(() => map.get(key, options));
   await sim.run(() =>
