@@ -23,14 +23,14 @@ export const mistakes = [
   {
     name: 'a signal of its own frees a write from the lock',
     file: 'store/sending/fences.ts',
-    text: 'this.of(limits) === undefined ?',
-    replacement: 'limits.signal === undefined ?',
+    text: 'namesLock ?',
+    replacement: 'limits.signal !== undefined ?',
     test: 'test/safety/locks.test.ts',
   },
   {
     name: 'the lock around a write replaces the fence of its signal',
     file: 'store/sending/fences.ts',
-    text: 'this.of(limits) === undefined ? locks.at(-1) : undefined',
+    text: 'namesLock ? undefined : locks.at(-1)',
     replacement: 'locks.at(-1)',
     test: 'test/safety/locks.test.ts',
   },
@@ -138,5 +138,12 @@ export const mistakes = [
     text: 'background.outsideLocks(() => this.#flush())',
     replacement: 'this.#flush()',
     test: 'test/adapters/session-renewals.test.ts',
+  },
+  {
+    name: "a job's signal frees a write from the lock",
+    file: 'store/sending/fences.ts',
+    text: ' && own.onRefused === undefined',
+    replacement: '',
+    test: 'test/safety/locks.test.ts',
   },
 ];

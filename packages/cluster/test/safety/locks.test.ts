@@ -2,7 +2,7 @@ import { systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { rateLimitStore } from '../../src/rate-limit/index.js';
 import { addClient } from '../store/simulated-clients.js';
-import { loneStore } from '../store/simulated-store.js';
+import { loneStore, simulatedStore } from '../store/simulated-store.js';
 
 const codeOf = (call) =>
   call.then(
@@ -190,6 +190,40 @@ test('the signal of a lock that has ended counts inside another lock', async () 
   const signal = await sim.run(() => store.lock('a', (given) => given));
   const write = () => codeOf(store.map('m').set('k', 1, { signal }));
   expect(await sim.run(() => store.lock('b', write))).toBe('LEASE_LOST');
+});
+
+test("a job's signal does not replace the fence of a lock that its handler takes", async () => {
+  const sim = await simulatedStore();
+  const [{ name, store: worker }] = sim.storeFollowers();
+  const { store } = sim.storeLeader();
+  const [stalled, written] = [Promise.withResolvers(), Promise.withResolvers()];
+  worker.queue('q').work((_, { signal }) =>
+    worker.lock('l', async () => {
+      const writing = codeOf(worker.map('m').set('k', 1, { signal, timeoutMs: 60_000 }));
+      sim.world.pause(name);
+      stalled.resolve();
+      written.resolve(await writing);
+    }),
+  );
+  await sim.run(() => store.queue('q').add(1));
+  await sim.run(() => stalled.promise);
+  await sim.run(() => store.lock('l', () => store.map('m').set('k', 100), { timeoutMs: 60_000 }));
+  sim.world.resume(name);
+  const code = await sim.run(() => written.promise);
+  expect([code, await sim.run(() => store.map('m').get('k'))]).toEqual(['LEASE_LOST', 100]);
+});
+
+test("inside a held lock, a write with a job's signal commits until that signal aborts", async () => {
+  const { sim, store } = await loneStore();
+  const running = Promise.withResolvers();
+  store.queue('running').work((_, job) => new Promise(() => running.resolve(job)));
+  const id = await sim.run(() => store.queue('running').add(1));
+  const { signal } = await sim.run(() => running.promise);
+  const write = () => store.lock('l', () => codeOf(store.map('m').set('k', 1, { signal })));
+  expect(await sim.run(write)).toBe('done');
+  await sim.run(() => store.queue('running').cancel(id));
+  await sim.until(() => signal.aborted);
+  expect(await sim.run(write)).toBe('ABORTED');
 });
 
 test('a handler is not fenced by the lock that has started its worker, or by its job', async () => {

@@ -5,6 +5,7 @@ import type { WriteLimits } from '../api/deadline.js';
 interface Fence {
   readonly heldKey: string;
   readonly writes: Set<Promise<unknown>>;
+  /** Only the fence of a job has it. */
   readonly onRefused: (() => void) | undefined;
 }
 
@@ -51,8 +52,11 @@ export class Fences {
   withLock(limits: WaitOptions): WriteLimits {
     if (this.#open.size === 0) return limits;
     const locks = this.#locksAround();
-    // An operation has one fence. The caller's own choice stands, unless a lock around it is lost.
-    const innermost = this.of(limits) === undefined ? locks.at(-1) : undefined;
+    // An operation has one fence. The signal of another lock chooses it, unless a lock around the write is
+    // lost. A job's signal only aborts the write, since a stalled process keeps its jobs but loses its locks.
+    const own = this.#fenceOf(limits);
+    const namesLock = own !== undefined && own.onRefused === undefined;
+    const innermost = namesLock ? undefined : locks.at(-1);
     const lock = locks.find((one) => one.isLost()) ?? innermost;
     return { timeoutMs: limits.timeoutMs, signal: limits.signal, lockSignal: lock?.signal };
   }
