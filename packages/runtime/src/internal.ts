@@ -43,10 +43,10 @@ export {
   moveLabels,
   wantsLabels,
 } from './labels.js';
+export { isLoopbackHost } from './loopback.js';
 export { containerLimitBytes } from './node/cgroup-limit.js';
 export { hasDescriptorFor } from './node/descriptors.js';
 export { hostLookups, lookUpHost } from './node/host-lookups.js';
-export { isLoopbackHost } from './loopback.js';
 export { machineAddresses } from './node/machine-addresses.js';
 export { isNoSpace } from './node/no-space.js';
 export { createNodeDisk, freeBytesOf } from './node/node-disk.js';

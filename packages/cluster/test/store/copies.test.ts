@@ -113,6 +113,9 @@ test('after a recover, a copy drops the lost writes by itself', async () => {
   await sim.run(() => map.set('lost', 1));
   const gaps = [];
   map.watch(() => undefined, { onGap: () => gaps.push(true) });
+  await sim.sleep(500);
+  const heard = [];
+  map.watch((key, value) => heard.push([key, value]));
   for (const name of ['n2', 'n3']) sim.remove(name);
   sim.world.restart('n1');
   const advised = () => /recover: '(.*?)'/.exec(sim.at('n1').store?.status().problem ?? '')?.[1];
@@ -124,6 +127,8 @@ test('after a recover, a copy drops the lost writes by itself', async () => {
   expect(await sim.run(() => map.list({ timeoutMs: 100_000 }))).toEqual([['kept', 1]]);
   await sim.untilReady('web');
   expect([map.peek('lost'), gaps.length > 0]).toEqual([undefined, true]);
+  await sim.until(() => heard.length > 0);
+  expect(heard).toEqual([['lost', undefined]]);
   expect(await sim.run(() => copy.lock('l', () => map.set('new', 1)))).toBe(true);
 });
 

@@ -33,7 +33,11 @@ import { DatacenterLimits } from './datacenter-limits.js';
 import type { DialledConnection } from './dialer.js';
 import { HandshakeGate } from './handshake-gate.js';
 import { watchIdle } from './idle-socket.js';
-import { type CheckedPortOptions, checkedPortOptions, type PortListenerOptions } from './port-options.js';
+import {
+  type CheckedPortOptions,
+  checkedPortOptions,
+  type PortListenerOptions,
+} from './port-options.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
 import { RefusalLog } from './refusal-log.js';
 import {

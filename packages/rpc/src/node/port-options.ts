@@ -96,6 +96,7 @@ export interface CheckedPortOptions extends PortListenerOptions {
 export function checkedPortOptions(options: PortListenerOptions): CheckedPortOptions {
   checkOptions(options, PORT_RULES, refuseOption);
   const { host, network, tls } = options;
-  if (tls === undefined && network === undefined && !isLoopbackHost(host)) refuseOption(TLS_MISSING);
+  if (tls === undefined && network === undefined && !isLoopbackHost(host))
+    refuseOption(TLS_MISSING);
   return { ...options, tls: tls || undefined };
 }

@@ -28,10 +28,10 @@ export const mistakes = [
     test: 'src/node/bound-port.test.ts',
   },
   {
-    name: "a port that other machines reach is open without a choice",
-    file: "node/port-options.ts",
-    text: "tls === undefined && network === undefined",
-    replacement: "false && network === undefined",
-    test: "test/default-access.test.ts",
+    name: 'a port that other machines reach is open without a choice',
+    file: 'node/port-options.ts',
+    text: 'tls === undefined && network === undefined',
+    replacement: 'false && network === undefined',
+    test: 'test/default-access.test.ts',
   },
 ];

@@ -31,7 +31,8 @@ export function createKeyManager(
       const { relayFactor = 0 } = readCallOptions(`keys.${operation}`, options, KEY_OPTION_RULES);
       const failed = failedMembers();
       const tally = await send({ operation, key, relayFactor });
-      if (tally.errorCount === 0 && tally.silentMembers.size === 0 && failed.length === 0) return tally;
+      if (tally.errorCount === 0 && tally.silentMembers.size === 0 && failed.length === 0)
+        return tally;
       const detail = describeFailures(operation, tally, failed);
       throw new SerfError('KEY_CHANGE_INCOMPLETE', detail, { tally });
     };
@@ -56,7 +57,11 @@ export async function tallyOf(change: Promise<KeyResult>): Promise<KeyResult> {
   }
 }
 
-function describeFailures(operation: KeyOperation, tally: KeyResult, failed: readonly string[]): string {
+function describeFailures(
+  operation: KeyOperation,
+  tally: KeyResult,
+  failed: readonly string[],
+): string {
   const { memberCount, responseCount, errorCount, messages, silentMembers } = tally;
   const failures = [
     ...Array.from(messages, ([name, message]) => `${name}: ${message}`),

@@ -91,8 +91,9 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     this.#logger = outputs.logger;
     this.config = resolveConfig(options);
     this.keys = createKeyManager(
-(request) => this.#requestKeys(request),
-() => this.members().flatMap(({ name, status }) => (status === 'failed' ? [name] : [])));
+      (request) => this.#requestKeys(request),
+      () => this.members().flatMap(({ name, status }) => (status === 'failed' ? [name] : [])),
+    );
     this.#codec = createSerfCodec(this.config.protocolVersion);
     this.#host = new SerfHost({ options, config: this.config, codec: this.#codec, hub, outputs });
     checkLabelChosen(options, { ...wire, keyring });

@@ -14,10 +14,10 @@ export const mistakes = [
     test: 'test/key-rotation.test.ts',
   },
   {
-    name: "a change of keys resolves although a member has failed",
-    file: "node/key-manager.ts",
-    text: " && failed.length === 0",
-    replacement: "",
-    test: "test/key-rotation.test.ts",
+    name: 'a change of keys resolves although a member has failed',
+    file: 'node/key-manager.ts',
+    text: ' && failed.length === 0',
+    replacement: '',
+    test: 'test/key-rotation.test.ts',
   },
 ];

@@ -57,7 +57,8 @@ export interface MapWatchOptions {
   readonly prefix?: string | undefined;
   /**
    * Is called when changes were missed: this member's copy was replaced as a whole, the listeners have
-   * fallen 100,000 keys behind, or a value does not fit the schema.
+   * fallen 100,000 keys behind, or a value does not fit the schema. Without it, the store compares the keys
+   * in the first two cases, and calls the listener for each one that differs.
    */
   readonly onGap?: (() => unknown) | undefined;
 }
@@ -158,7 +159,7 @@ export interface LockOptions extends WaitOptions {
   readonly ifFree?: boolean | undefined;
   /**
    * With false, only the writes that get the lock's signal depend on the lock. Default true: so does every
-   * write that the function begins before it settles, except one with the signal of a job or another lock.
+   * write that the function begins before it settles, except one with the signal of another lock.
    */
   readonly fencesWrites?: boolean | undefined;
 }
