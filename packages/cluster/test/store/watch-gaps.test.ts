@@ -131,7 +131,10 @@ test('a comparison takes turns with other work', async () => {
   let [spentMs, deferCount] = [0, 0];
   // Each look at the clock stands for the work on one key.
   clock.nowMs = () => nowMs() + ++spentMs;
-  clock.defer = (work) => defer(work, (deferCount += 1));
+  clock.defer = (work) => {
+    deferCount += 1;
+    defer(work);
+  };
   loadSnapshot({ ...values, z: 1 });
   for (let count = 0; count < 1_000 && heard.length === 0; count += 1) await turn();
   expect(heard).toEqual(['z=1']);
