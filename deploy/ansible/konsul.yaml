@@ -49,27 +49,8 @@
   any_errors_fatal: true
   vars_files: [vars.yaml]
   tasks:
-    # Release 0.10 refuses the blocks, so they come after the upgrade of all servers.
-    - when: is_server
-      tags: areas
-      vars:
-        versions: "{{ members.stdout | regex_findall(' alive +server +([^ ]+) ') }}"
-        is_mixed: "{{ versions | reject('==', found.version) | length > 0 }}"
-      block:
-        - name: List the datacenter's servers, also those that --limit leaves out
-          ansible.builtin.shell: "{{ with_token }} konsul members"
-          register: members
-          changed_when: false
-          # A spoke may refuse the token until it is linked.
-          failed_when: false
-
-        - name: Put off the areas
-          ansible.builtin.debug:
-            msg: The areas are written once all servers of {{ konsul_datacenter }} run {{ found.version }}.
-          when: is_mixed
-
-        - ansible.builtin.import_tasks: tasks/write-areas.yaml
-          when: not is_mixed
+    - ansible.builtin.import_tasks: tasks/write-areas.yaml
+      when: is_server
 
     - name: Reload the agents whose areas or security file have changed
       ansible.builtin.shell: |

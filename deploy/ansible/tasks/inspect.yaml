@@ -72,6 +72,35 @@
       "konsul secure init -datacenter={{ konsul_datacenter }} -primary={{ konsul_hub }}" there. {% endif %}For a new federation, run
       "konsul secure init -datacenter={{ ([konsul_hub] + spokes) | join(',') }} -primary={{ konsul_hub }}".
 
+- name: Check that the security files make each spoke a member of the hub's federation
+  when: is_server and linked_spokes | length > 0
+  tags: areas
+  vars:
+    linked_spokes: "{{ spokes if konsul_datacenter == konsul_hub else [konsul_datacenter] }}"
+  block:
+    - name: Compare the files
+      ansible.builtin.command:
+        argv: "{{ ['konsul', 'secure', 'check'] + ([konsul_hub] + linked_spokes) | map('regex_replace', '.+', 'konsul-\\g<0>-server.json') }}"
+        chdir: "{{ inventory_dir }}"
+      delegate_to: localhost
+      become: false
+      # A become of the inventory would outrank the keyword.
+      vars: { ansible_become: false }
+      register: membership
+      changed_when: false
+      failed_when: false
+
+    - name: Refuse to trust a datacenter that is no member
+      ansible.builtin.assert:
+        quiet: true
+        that: membership.rc == 0
+        fail_msg: >-
+          The hub trusts each datacenter of the inventory, but "konsul secure check" has failed.
+          It needs the konsul command of this playbook's release on this computer, and the spokes' server files. It says:
+          {{ membership.stderr | default('') or membership.msg }}
+          Keep tenants out of the inventory. If an earlier run has linked it, run the playbook without it, and then
+          "konsul operator area delete -peer-datacenter=NAME" at the hub.
+
 - name: Copy the package
   ansible.builtin.copy:
     src: "{{ [inventory_dir, konsul_package] | path_join }}"

@@ -23,6 +23,7 @@ const EXEMPT = {
   'mirror accept': NEEDS_REBUILT_SOURCE,
   'mirror write-back': NEEDS_REBUILT_SOURCE,
   'PUT /v1/mirror/:id/accept/:source': NEEDS_REBUILT_SOURCE,
+  'secure check': NEEDS_OTHER_FILES,
   'secure federate': NEEDS_OTHER_FILES,
   'secure move': NEEDS_OTHER_FILES,
 };

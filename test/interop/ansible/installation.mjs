@@ -11,6 +11,7 @@ export async function checkInstallation(operator, deb, isFull) {
   await step('the guide installs a hub with two spokes', () => install(operator, deb));
   await step('the guide shows the files that were written', () => checkFiles(operator));
   await step('a new spoke joins, and restarts nobody', () => addSpoke(operator));
+  await step('a tenant in the inventory stops the run', () => refuseTenant(operator));
   await step('another security file stops the run', () => refuseOtherFile(operator));
   if (isFull) {
     await step('an agent whose security file is elsewhere stops the run', () =>
@@ -76,6 +77,18 @@ async function addSpoke(operator) {
   assert.deepEqual(changedIn(output), ['hub-1', 'hub-2', 'hub-3', 'north-1']);
   assert.partialDeepStrictEqual(await operator.starts(), before);
   await assertHasMotd(operator, 'north-1');
+}
+
+async function refuseTenant(operator) {
+  const inventory = operator.read('inventory.yaml');
+  const areas = operator.machines['hub-1'].read('/etc/konsul.d/areas.hcl');
+  const tenant = blocksOf('Add a spoke', 'yaml')[0].code.replaceAll('north', 'acme');
+  await operator.type('konsul secure init -datacenter=acme');
+  operator.editInventory((text) => text + tenant.replace('10.3.', '10.4.'));
+  await operator.assertRefused(/acme is no member of the federation of hub/);
+  await assert.rejects(operator.play('--limit hub'), /acme is no member/);
+  assert.equal(operator.machines['hub-1'].read('/etc/konsul.d/areas.hcl'), areas);
+  operator.editInventory(() => inventory);
 }
 
 async function refuseOtherFile(operator) {

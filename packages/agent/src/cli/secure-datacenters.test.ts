@@ -43,6 +43,50 @@ function issue(host: FakeHost, name: string, datacenter: string) {
 const isSignedBy = (pem: string, issuer: string): boolean =>
   new X509Certificate(pem).verify(new X509Certificate(issuer).publicKey);
 
+describe('secure check', () => {
+  const ACME = 'konsul-acme-server.json';
+
+  it('passes members, also of a primary that began alone', async () => {
+    const host = await secured();
+    await host.run('secure', 'init', '-datacenter=dc2', '-primary=dc1');
+    expect(await host.run('secure', 'check', SERVER, OTHER)).toMatchObject({ code: 0 });
+    expect(await host.run('secure', 'check', OTHER, SERVER)).toMatchObject({ code: 0 });
+  });
+
+  it.each([
+    [[], 'was written without -primary'],
+    [['-primary=acme'], 'is for the federation of acme'],
+  ])('refuses a datacenter written with %j', async (flags, reason) => {
+    const host = await secured('-datacenter=dc1,dc2', '-primary=dc1');
+    await host.run('secure', 'init', '-datacenter=acme', ...flags);
+    const { code, stderr } = await host.run('secure', 'check', SERVER, OTHER, ACME);
+    expect(code).toBe(1);
+    expect(stderr).toContain(`${ACME} ${reason}`);
+    expect(stderr).not.toContain(OTHER);
+  });
+
+  it('passes a former tenant after the command that it names', async () => {
+    const host = await secured('-datacenter=dc1,acme');
+    const { stderr } = await host.run('secure', 'check', SERVER, ACME);
+    const [, line = ''] = /"konsul (secure federate [^"]+)"/.exec(stderr) ?? [];
+    expect(await host.run(...line.split(' '))).toMatchObject({ code: 0 });
+    expect(await host.run('secure', 'check', SERVER, ACME)).toMatchObject({ code: 0 });
+  });
+
+  it('refuses the file of another federation with the same names', async () => {
+    const flags = ['-datacenter=dc1,dc2', '-primary=dc1'];
+    const [host, other] = [await secured(...flags), await secured(...flags)];
+    host.files[OTHER] = String(other.files[OTHER]);
+    const { code, stderr } = await host.run('secure', 'check', SERVER, OTHER);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('no root in common')]);
+  });
+
+  it.each([[[SERVER]], [[SERVER, CLIENT]], [[SERVER, OTHER]]])('cannot pass %j', async (paths) => {
+    const host = await secured();
+    expect((await host.run('secure', 'check', ...paths)).code).not.toBe(0);
+  });
+});
+
 describe('secure init', () => {
   it('without flags writes the files of dc1, whose clients get no join token', async () => {
     const host = await secured();

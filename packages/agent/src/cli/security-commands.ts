@@ -100,6 +100,10 @@ export const intention: AgentCommands = {
 };
 
 export const secure: AgentCommands = {
+  check: {
+    synopsis: 'Checks that security files are for members of one federation',
+    load: async () => (await import('./commands/secure/check.js')).secureCheck,
+  },
   federate: {
     synopsis: 'Makes the security files of datacenters those of a federation',
     load: async () => (await import('./commands/secure/federate.js')).secureFederate,
