@@ -116,6 +116,7 @@ export const JOIN_OPTION_RULES: OptionRules<JoinOptions> = {
   optional: {
     ignoreOldEvents: option.flag,
     isNameChecked: option.flag,
+    isDryRun: option.flag,
     onNameHeld: option.callback,
     onTurnedAway: option.callback,
   },

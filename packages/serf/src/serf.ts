@@ -145,6 +145,11 @@ export interface JoinOptions {
    */
   readonly isNameChecked?: boolean;
   /**
+   * Only test that the peers answer and share a gossip key, without joining them. Neither side learns of
+   * the other's members, so a real join can still be refused because of those. Default false.
+   */
+  readonly isDryRun?: boolean;
+  /**
    * Called before the join resolves if the pool already has a member with our name at another
    * address. The pool accepts us only once it has declared that member dead. That takes a few
    * seconds if the member is our own earlier process, which was killed.

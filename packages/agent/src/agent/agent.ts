@@ -9,6 +9,7 @@ import { cacheShareOf } from '../cluster/heap/heap-rule.js';
 import { joinPools } from '../cluster/join-pools.js';
 import { createRouter } from '../cluster/router.js';
 import { Server } from '../cluster/server.js';
+import { silentAddresses } from '../cluster/silent-addresses.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { GivenTokens } from '../config/own-tokens.js';
 import { dialsWithTls, loadServerCredentials } from '../config/tls-material.js';
@@ -359,6 +360,7 @@ class RunningAgent implements AgentRun {
     const joins = joinPools(this.#context, {
       lan: member.lan,
       wan: member instanceof Server ? member.wan : undefined,
+      silentAddresses: member instanceof Server ? member.use(silentAddresses) : undefined,
       wanSignal: isolation?.signal,
       isWanHeld: () => isolation?.isUndecided(!this.#isReady) === true,
       onReady: () => {

@@ -6,6 +6,7 @@ import { findingPool } from './finding-pool.js';
 import type { LanPool } from './gossip/known-servers.js';
 import { keepServers, reportingJoins } from './keep-servers.js';
 import { retryJoin } from './retry-join.js';
+import type { SilentAddresses } from './silent-addresses.js';
 
 const POLL_MS = 50;
 
@@ -13,6 +14,8 @@ export interface PoolJoins {
   readonly lan: LanPool;
   /** The WAN pool; undefined on a client, and if the pool is switched off. */
   readonly wan: Serf | undefined;
+  /** Goes on with the other addresses of the WAN pool, once one has answered. */
+  readonly silentAddresses?: SilentAddresses | undefined;
   /** Ends the joins of the WAN pool for good. */
   readonly wanSignal?: AbortSignal | undefined;
   /** The joins of the WAN pool begin once this returns false. */
@@ -29,7 +32,7 @@ export interface PoolJoins {
  */
 export function joinPools(
   context: AgentContext,
-  { lan, wan, wanSignal, isWanHeld, onReady, onExhausted }: PoolJoins,
+  { lan, wan, silentAddresses, wanSignal, isWanHeld, onReady, onExhausted }: PoolJoins,
 ): readonly Cancel[] {
   const { config, clock, rng, logger, conditions } = context;
   const shared = { clock, rng, logger, onExhausted };
@@ -71,11 +74,21 @@ export function joinPools(
   const isDue = (): boolean => !isWanConfigured || isWanHeld?.() !== true;
   if (!isDue())
     logger.info('the WAN pool is joined once this server has caught up with its cluster');
+  // These joins raise and clear no condition, since the pool works without their addresses.
+  const tryFurther = (): Cancel | undefined =>
+    silentAddresses?.tryFurther({
+      ...shared,
+      pool: wan,
+      join: findingPool(wan, shared, searches.signal).join,
+      addresses: () => config.retryJoinWan,
+      defaultPort: config.ports.serfWan,
+      intervalMs: config.retryIntervalWanMs,
+    });
   const ofWan = startWhen(clock, isDue, () =>
     joinWan(
       context,
       joinsOf(wan, 'the WAN pool', ({ tags }) => tags['dc'] !== config.datacenter),
-      onExhausted,
+      { onExhausted, tryFurther },
     ),
   );
   wanSignal?.addEventListener('abort', () => {
@@ -88,8 +101,14 @@ export function joinPools(
 function joinWan(
   { config, clock, rng, logger }: AgentContext,
   wanJoins: Pick<Parameters<typeof keepServers>[0], 'pool' | 'isOther'>,
-  onExhausted: () => void,
+  {
+    onExhausted,
+    tryFurther,
+  }: Pick<PoolJoins, 'onExhausted'> & { tryFurther(): Cancel | undefined },
 ): Cancel {
+  const addresses = [...config.startJoinWan, ...config.retryJoinWan];
+  // Without addresses, a reload may bring the first ones.
+  let further = addresses.length === 0 ? tryFurther() : undefined;
   const ofWan = retryJoin({
     clock,
     rng,
@@ -97,9 +116,12 @@ function joinWan(
     onExhausted,
     pool: wanJoins.pool,
     poolName: 'WAN',
-    addresses: [...config.startJoinWan, ...config.retryJoinWan],
+    addresses,
     intervalMs: config.retryIntervalWanMs,
     attemptCountMax: config.retryMaxWan,
+    onJoined() {
+      further = tryFurther();
+    },
   });
   const wanAgain = keepServers({
     ...wanJoins,
@@ -113,6 +135,7 @@ function joinWan(
   return () => {
     ofWan();
     wanAgain();
+    further?.();
   };
 }
 

@@ -154,7 +154,7 @@ export const poolFields = {
   ],
   retryJoinWan: [
     'texts',
-    'Servers of other datacenters to join, tried until one answers, and again whenever the WAN pool has no living server of another datacenter; ignored by clients.',
+    'Servers of other datacenters to join. Each is tried until it has answered once, and all are tried again whenever the WAN pool has no living server of another datacenter; ignored by clients.',
   ],
   retryIntervalMs: [
     'duration',

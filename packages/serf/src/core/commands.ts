@@ -143,6 +143,13 @@ export class Commands {
 
   #join(command: CommandOf<'join'>): void {
     const { commandId, peers, isIgnoringOldEvents, isNameChecked = false } = command;
+    if (command.isDryRun === true) {
+      this.#context.commandSwim(
+        (swimCommandId) => ({ type: 'join', commandId: swimCommandId, peers, isDryRun: true }),
+        (outcome) => this.#passOn(commandId, outcome),
+      );
+      return;
+    }
     const { exchange, intents } = this.#parts;
     const endJoin = exchange.beginJoin(isIgnoringOldEvents);
     this.#context.commandSwim(

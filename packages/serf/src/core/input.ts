@@ -28,6 +28,8 @@ export type SerfCommand =
       readonly isIgnoringOldEvents?: boolean | undefined;
       /** Join a peer that has a `name` only if it answers to that name. Default false. */
       readonly isNameChecked?: boolean;
+      /** Only test that the peers answer, and exchange no state. Default false. */
+      readonly isDryRun?: boolean;
     }
   /** Ping `to` once. The outcome's `isOwn` tells whether `to` leads back to this member. */
   | { readonly type: 'ping'; readonly commandId: CommandId; readonly to: Endpoint }

@@ -228,6 +228,7 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
       peers,
       isIgnoringOldEvents: options.ignoreOldEvents,
       isNameChecked: options.isNameChecked ?? false,
+      isDryRun: options.isDryRun ?? false,
     }));
     if (outcome.type !== 'joined') return [];
     if (outcome.nameHeldBy !== undefined) options.onNameHeld?.(outcome.nameHeldBy);

@@ -78,6 +78,8 @@ export type SwimCommand =
       readonly peers: readonly Endpoint[];
       /** Join a peer that has a `name` only if it answers to that name. Default false. */
       readonly isNameChecked?: boolean;
+      /** Only test that the peers answer, and exchange no state. Default false. */
+      readonly isDryRun?: boolean;
     }
   /** Announce that we leave, and wait until this was sent often enough. */
   | { readonly type: 'leave'; readonly commandId: CommandId; readonly timeoutMs: number }

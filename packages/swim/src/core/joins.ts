@@ -12,6 +12,7 @@ type JoinCommand = Extract<SwimCommand, { readonly type: 'join' }>;
 interface Join {
   readonly commandId: CommandId;
   readonly isNameChecked: boolean;
+  readonly isDryRun: boolean;
   readonly waiting: Endpoint[];
   readonly failures: JoinFailure[];
   readonly startedAtMs: number;
@@ -34,10 +35,11 @@ export class Joins {
     this.#pushPull = pushPull;
   }
 
-  begin({ commandId, peers, isNameChecked = false }: JoinCommand): void {
+  begin({ commandId, peers, isNameChecked = false, isDryRun = false }: JoinCommand): void {
     const join: Join = {
       commandId,
       isNameChecked,
+      isDryRun,
       waiting: [...peers],
       failures: [],
       startedAtMs: this.#context.nowMs,
@@ -62,6 +64,7 @@ export class Joins {
     this.#pushPull.exchange(peer, {
       isJoin: true,
       isNameChecked: join.isNameChecked,
+      isDryRun: join.isDryRun,
       handlers: {
         onDone: (turnedAwayCount) => {
           join.contactedCount += 1;

@@ -2,7 +2,7 @@ import type { Endpoint } from '@konsul/runtime/core';
 import type { SwimContext } from './context.js';
 import { isLive } from './member.js';
 import type { MemberRecord } from './membership-table.js';
-import type { StreamFailure } from './stream-requests.js';
+import type { StreamFailure, StreamRequest } from './stream-requests.js';
 import type { Streams } from './streams.js';
 
 /** Peers that answer pings on streams announce this protocol or a newer one. */
@@ -33,15 +33,43 @@ export function checkName(
     handlers.onConfirmed();
     return;
   }
+  const onUnanswered = (): void => {
+    // An address that has passed to another member of our own cluster is no fault.
+    const owner = context.table.at(to);
+    if (owner !== undefined && owner.name !== name && isLive(owner.state)) return;
+    context.faults.raise('address-reused', to);
+  };
+  pingOverStream(
+    { context, streams },
+    { to, name, onUnanswered },
+    {
+      onConfirmed() {
+        context.faults.end('address-reused', to);
+        confirmAddress(context, name, to);
+        handlers.onConfirmed();
+      },
+      onFailure: (failure) => handlers.onFailure(failure),
+    },
+  );
+}
+
+/** A ping over a stream. Any member answers one whose `name` is empty. */
+export interface StreamPing extends Pick<StreamRequest, 'to' | 'onUnanswered'> {
+  readonly name: string;
+}
+
+export function pingOverStream(
+  { context, streams }: { readonly context: SwimContext; readonly streams: Streams },
+  { name, ...request }: StreamPing,
+  handlers: NameCheckHandlers,
+): void {
   const seqNo = context.nextSeqNo();
   streams.open({
-    to,
+    ...request,
     timeoutMs: context.config.streamTimeoutMs,
     message: () => ({ type: 'ping', seqNo, node: name }),
     onAnswer: (message) => {
       if (message.type === 'ack' && message.seqNo === seqNo) {
-        context.faults.end('address-reused', to);
-        confirmAddress(context, name, to);
         handlers.onConfirmed();
         return;
       }
@@ -50,12 +78,6 @@ export function checkName(
           ? `remote error: ${message.text}`
           : `unexpected answer ${message.type}`;
       handlers.onFailure({ reason: 'rejected', detail });
-    },
-    onUnanswered: () => {
-      // An address that has passed to another member of our own cluster is no fault.
-      const owner = context.table.at(to);
-      if (owner !== undefined && owner.name !== name && isLive(owner.state)) return;
-      context.faults.raise('address-reused', to);
     },
     onFailure: (failure) => handlers.onFailure(failure),
   });

@@ -10,7 +10,7 @@ import { LARGE_MEMBER_COUNT, type LongWork, type Steps } from './long-work.js';
 import { isLive, type Member, type MemberState } from './member.js';
 import type { MemberRecord } from './membership-table.js';
 import type { NodeStateRecord, PushPullMessage, StreamMessage } from './messages.js';
-import { checkName } from './name-check.js';
+import { checkName, pingOverStream } from './name-check.js';
 import { findIncompatibility } from './protocol-versions.js';
 import type { InboundRequest, StreamFailure } from './stream-requests.js';
 import type { Streams } from './streams.js';
@@ -52,6 +52,8 @@ export interface ExchangeOptions {
   readonly isJoin: boolean;
   /** Whether the peer must first answer to its name, as is right for every remembered address. */
   readonly isNameChecked?: boolean;
+  /** Whether the peer is only pinged, so that neither side learns of the other's members. */
+  readonly isDryRun?: boolean;
   readonly handlers?: ExchangeHandlers;
 }
 
@@ -120,6 +122,17 @@ export class PushPull {
 
   /** Exchanges state with one peer. */
   exchange(to: Endpoint, options: ExchangeOptions): void {
+    if (options.isDryRun === true) {
+      pingOverStream(
+        { context: this.#context, streams: this.#streams },
+        { to, name: '' },
+        {
+          onConfirmed: () => options.handlers?.onDone(0),
+          onFailure: (failure) => options.handlers?.onFailure(failure),
+        },
+      );
+      return;
+    }
     if (options.isNameChecked !== true) {
       this.#open(to, options);
       return;

@@ -9,6 +9,7 @@ import {
   type OccasionalLog,
 } from '@konsul/runtime/internal';
 import { createSerf, type Serf, type SerfMember, type SerfOptions, type Veto } from '@konsul/serf';
+import { withRefusals } from './refused-joins.js';
 
 export interface PoolReporting {
   /**
@@ -65,6 +66,7 @@ export function createReportedPool(options: SerfOptions, reporting: PoolReportin
   });
   const stop = pool.stop.bind(pool);
   return Object.assign(pool, {
+    join: withRefusals(pool.join.bind(pool)),
     stop: async (): Promise<void> => {
       await stop();
       metrics.forgetLevels();

@@ -62,6 +62,10 @@ export const noteKinds = {
     text: 'was removed from the federation, but primary_datacenter or the security file still names it as the primary',
     cure: 'Name the current primary in the files of all servers, since rebuilt servers follow their files. The runbook "Retire a datacenter" has the steps.',
   },
+  'wan-address-silent': {
+    text: 'is in retry_join_wan, and has not answered since this server started',
+    cure: 'Unless its server is only down, correct or remove the address. The server keeps trying it.',
+  },
   'removed-still-linked': {
     text: 'is no longer in one federation with this datacenter, but is still linked with it',
     cure: 'Unless they are meant to trust each other, delete their areas or split their WAN pool. Then replace the tokens and the root certificate of services that both have kept.',

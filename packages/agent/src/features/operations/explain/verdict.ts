@@ -55,6 +55,7 @@ export function stateOf({ isWorking, causes, notes = [] }: Outcome): string {
           'instance-unreachable',
           'instance-delisted',
           'areas-waiting',
+          'wan-address-silent',
           'dialled-without-area',
           'settings-differ',
           'release-too-old',

@@ -77,7 +77,7 @@ export class Prober {
   }
 
   /**
-   * Probes a datacenter's known servers. If no other server is known, first tries to join through
+   * Probes a datacenter's known servers. If no other server is known, also tests
    * the configured addresses. Never rejects, and takes a few seconds at most.
    *
    * @param joinTargets pools and addresses through which to join it, besides the configured addresses.
@@ -89,7 +89,7 @@ export class Prober {
     const known = this.#serversOf(datacenter);
     const others = known.filter(({ name }) => !this.#isSelf(name));
     const joins = others.length === 0 ? await this.#tryJoins(datacenter, joinTargets) : [];
-    // List the servers again: a successful join has added them.
+    // The agent's own retries may have found servers meanwhile.
     const servers = others.length === 0 ? this.#serversOf(datacenter) : known;
     const [findings, gateways] = await Promise.all([
       Promise.all(servers.map((one) => this.look(one))),
@@ -308,7 +308,7 @@ export class Prober {
   }
 
   /**
-   * Tries to join through the configured addresses, as the agent's own retry loop does. Returns a
+   * Makes a dry run of a join through each configured address, so that no pool changes. Returns a
    * finding for each address that failed.
    */
   async #tryJoins(
@@ -332,7 +332,9 @@ export class Prober {
       try {
         const finding =
           through && findingPool(through, context, timeoutSignal(clock, JOIN_TIMEOUT_MS));
-        await answerWithin(JOIN_TIMEOUT_MS, clock, async () => finding?.join([address]));
+        await answerWithin(JOIN_TIMEOUT_MS, clock, async () =>
+          finding?.join([address], { isDryRun: true }),
+        );
         return [];
       } catch (error) {
         const failure = this.#failureOf(error);
