@@ -22,4 +22,11 @@ export const mistakes = [
     replacement: 'if (false)',
     test,
   },
+  {
+    name: 'the primary takes the plain deletion of a renamed bootstrap token',
+    file: 'features/access/acl/server/bootstrap-deletion.ts',
+    text: 'if (name !== tokenDelete.name) return;',
+    replacement: 'return;',
+    test,
+  },
 ];

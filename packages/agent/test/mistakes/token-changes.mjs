@@ -75,7 +75,7 @@ export const mistakes = [
   {
     name: 'a restart lets a deleted token work again',
     file: `${FOLDER}/change-follower.ts`,
-    text: 'this.#store(primary, question, answer);',
+    text: 'this.#store(source, question, answer);',
     replacement: '',
     test,
   },
@@ -112,6 +112,20 @@ export const mistakes = [
     file: `${FOLDER}/seals.ts`,
     text: 'answers ?? null',
     replacement: 'null',
+    test,
+  },
+  {
+    name: 'a restored primary asks nobody',
+    file: `${FOLDER}/member-answers.ts`,
+    text: "closed?.reason === 'restored'",
+    replacement: "closed?.reason === 'promotion'",
+    test,
+  },
+  {
+    name: 'a secondary with an older copy answers a restored primary',
+    file: `${FOLDER}/change-source.ts`,
+    text: ' && covers(role.line, cursors?.asOf ?? held)',
+    replacement: '',
     test,
   },
 ];

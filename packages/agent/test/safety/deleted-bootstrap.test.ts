@@ -18,22 +18,30 @@ import type { State } from '../../src/store/state.js';
 import { inFederation } from '../federation/simulated-calls.js';
 
 const MANAGER = { Policies: [{ Name: 'global-management' }] };
+const OTHER_FILES =
+  'acl { tokens { initial_management = "77777777-0000-4000-8000-000000000009" } }';
 const REQUEST = { name: 'dc2', requestPem: 'request' };
 
 const states: Record<string, State> = {};
 let seen: { readonly update: string; readonly use: string; readonly isListed: boolean };
 
 beforeAll(() =>
-  inFederation({}, async ({ dc1, dc2, federation }) => {
-    [states['dc1'], states['dc2']] = [await dc1.state(), await dc2.state()];
-    const { AccessorID } = await dc1.ok<api.AclToken>('GET acl/token/self');
-    const manager = dc1.as((await dc1.ok<api.AclToken>('PUT acl/token', MANAGER)).SecretID ?? '');
-    await manager.ok(`DELETE acl/token/${AccessorID}`);
-    const update = (await manager.ask(`PUT acl/token/${AccessorID}`, MANAGER)).text;
-    await federation.sleep(15_000);
-    const isListed = (await manager.ask('GET acl/tokens')).text.includes(federation.token);
-    seen = { update, use: (await dc1.ask('GET kv/a')).text, isListed };
-  }),
+  inFederation(
+    { config: ({ datacenter }) => (datacenter === 'dc1' ? '' : OTHER_FILES) },
+    async ({ dc1, dc2, federation }) => {
+      [states['dc1'], states['dc2']] = [await dc1.state(), await dc2.state()];
+      const { AccessorID } = await dc1.ok<api.AclToken>('GET acl/token/self');
+      const { SecretID = '' } = await dc1.ok<api.AclToken>('PUT acl/token', MANAGER);
+      const manager = dc1.as(SecretID);
+      // Only the primary can tell that this is the bootstrap token.
+      await dc2.ok(`PUT acl/token/${AccessorID}`, { Description: 'ours', ...MANAGER });
+      await dc2.as(SecretID).ok(`DELETE acl/token/${AccessorID}`);
+      const update = (await manager.ask(`PUT acl/token/${AccessorID}`, MANAGER)).text;
+      await federation.sleep(15_000);
+      const isListed = (await manager.ask('GET acl/tokens')).text.includes(federation.token);
+      seen = { update, use: (await dc1.ask('GET kv/a')).text, isListed };
+    },
+  ),
 );
 
 test('neither the leader nor an update brings a deleted bootstrap token back', () => {

@@ -205,6 +205,34 @@ test('a primary that still collects data says nothing', async () => {
   expect(accessOf('a')).toBe('read');
 });
 
+/** Makes the copy that of a restored primary, and the source a secondary. */
+function restored({ primary, copy }: ReturnType<typeof pair>): void {
+  for (const one of [primary, copy]) one.setRecord({ primary: 'dc2', members: ['dc1', 'dc2'] });
+  const closed = { question: 'q', reason: 'restored', line: [], heard: [], without: 'nobody' };
+  copy.setRole({ closed: closed as never });
+}
+
+test('a restored primary learns of deleted and new tokens from a secondary', async () => {
+  const both = pair();
+  both.primary.write(deletion('a'), token('c'));
+  restored(both);
+  await both.round(5);
+  await both.resolve('c');
+  expect(['a', 'b', 'c'].map(both.accessOf)).toEqual(['refused', 'read', 'read']);
+});
+
+test('an older copy of a secondary gives no deleted token back to a restored primary', async () => {
+  const both = pair();
+  const { primary, copy, round, accessOf } = both;
+  primary.write(deletion('a'));
+  restored(both);
+  await round();
+  primary.abandon(copy.state, copy.appliedIndex);
+  primary.setRole({ closed: undefined });
+  await round(5);
+  expect(accessOf('a')).toBe('refused');
+});
+
 test('the policies of a new token count for it alone, and no secret is sent', async () => {
   const { primary, link, authorizer, resolve, round, accessOf } = pair();
   primary.write(policy('write'), token('c'), token('d'));

@@ -178,13 +178,10 @@ describe.each(SEEDS)('seed %i', { timeout: 100_000 * SPOKE_COUNT }, (seed) => {
         await scene.type(restore);
         await scene.sites.sleep(10_000);
         const { sites } = scene;
-        const promoteEast = () =>
-          sites.terminal.run(sites.serverOf('east'), 'datacenter promote -yes');
-        expect(await promoteEast()).toMatchObject({ code: 1 });
-        // A stopped hub cannot refuse a token that its backup lacks.
-        sites.stop('hub');
-        expect((await promoteEast()).output).toMatch(/refused: no majority/);
-        sites.restart('hub');
+        // The operator's token is newer than the backup, and the hub must not refuse it.
+        expect(
+          await sites.terminal.run(sites.serverOf('east'), 'datacenter promote -yes'),
+        ).toMatchObject({ code: 1, output: expect.stringMatching(/refused: no majority/) });
         returnAbsent(scene);
         await movePrimaryBack(scene);
       },

@@ -6,18 +6,28 @@ import type {
   PendingWrite,
   WriteResult,
 } from '../../../../request/call-rule.js';
+import { RequestError } from '../../../../request/request-error.js';
 import { requireWanted, WriteOrder } from '../../../../request/write-order.js';
 import { isFailure } from '../../../../store/apply-entry.js';
+import { type State, treeOf } from '../../../../store/state.js';
+import { otherHome } from '../../../global/federation/home.js';
+import { federationServer } from '../../../global/federation/server/federation-server.js';
+import { anonymousToken, emptyToken, managementPolicy } from '../built-in.js';
 import { tokenCas } from '../conditional-updates.js';
 import { deletedBootstrap, isDeletedBootstrap } from '../deleted-bootstrap.js';
 import { tokensOf } from '../lookup.js';
-import type { AclToken } from '../model.js';
+import type { AclToken, TokenDefinition } from '../model.js';
+import { GLOBAL_TOKENS, tokenTable } from '../table.js';
 import type { AccessorInput, TokenUpdate } from '../token-commands.js';
 import { INITIAL_DESCRIPTION } from '../upkeep.js';
 import { tokenDelete, tokenUpdate } from '../write-endpoints.js';
 
 /** An imported token keeps the description that an older release of Consul gave it. */
 const DESCRIPTIONS: readonly string[] = [INITIAL_DESCRIPTION, 'Master Token'];
+
+/** The secondaries match this text, so it never changes. */
+const NEEDS_MARK =
+  'the deletion of a bootstrap token must leave a record; delete it in the primary datacenter';
 
 export interface BootstrapDeletion extends ServerModule {
   readonly callRule: CallRule;
@@ -26,8 +36,11 @@ export interface BootstrapDeletion extends ServerModule {
 /**
  * Turns the deletion of a bootstrap token into an update that marks its row (`deleted-bootstrap.ts`).
  * The deletion runs alone, since an update that entered the log just behind it would undo it.
+ *
+ * A secondary may not recognise the token. The primary then refuses the plain deletion, and the
+ * secondary sends the update.
  */
-export function bootstrapDeletion({ context, holder }: ServerParts): BootstrapDeletion {
+export function bootstrapDeletion({ context, holder, use }: ServerParts): BootstrapDeletion {
   const order = new WriteOrder();
   // The description counts, too, because the files of other servers may name another secret.
   const isBootstrap = (token: AclToken): boolean =>
@@ -35,8 +48,21 @@ export function bootstrapDeletion({ context, holder }: ServerParts): BootstrapDe
     (!token.isLocal && DESCRIPTIONS.includes(token.description)) ||
     isDeletedBootstrap(token);
 
+  use(federationServer).federation.addGate({
+    beforeExecute(name, request) {
+      if (name !== tokenDelete.name) return;
+      const { state } = holder;
+      const token = tokensOf(state).byAccessor((request as AccessorInput).accessorId);
+      if (token === undefined || token.isLocal) return;
+      // An elected primary cannot read the files of the home, which creates the token again.
+      const isAway = otherHome(state, context.config.datacenter) !== undefined;
+      if (isBootstrap(token) || (isAway && isFirstManager(state, token)))
+        throw new RequestError('INVALID', NEEDS_MARK);
+    },
+  });
+
   const mark = async (
-    token: AclToken,
+    token: TokenDefinition,
     write: PendingWrite,
     next: CommitWrite,
   ): Promise<WriteResult> => {
@@ -52,13 +78,26 @@ export function bootstrapDeletion({ context, holder }: ServerParts): BootstrapDe
     return isFailure(result.answer) ? result : { ...result, answer: !wasDeleted };
   };
 
+  const deleteOrMark = async (write: PendingWrite, next: CommitWrite): Promise<WriteResult> => {
+    try {
+      return await next(write);
+    } catch (error) {
+      if (!(error instanceof RequestError && error.detail.endsWith(NEEDS_MARK))) throw error;
+      const { accessorId } = write.call.request as AccessorInput;
+      return await order.run(accessorId, true, () =>
+        mark({ ...emptyToken, accessorId }, write, next),
+      );
+    }
+  };
+
   return {
     callRule: {
       interceptWrite(write, next) {
         const accessorId = accessorIn(write);
         const token = accessorId && tokensOf(holder.state).byAccessor(accessorId);
-        if (!token || !isBootstrap(token)) return next(write);
         const isDeletion = write.endpoint.name === tokenDelete.name;
+        if (!token || !isBootstrap(token))
+          return isDeletion ? deleteOrMark(write, next) : next(write);
         return order.run(token.accessorId, isDeletion, async (hasWaited) => {
           if (hasWaited) requireWanted(write);
           return await (isDeletion ? mark(token, write, next) : next(write));
@@ -66,6 +105,16 @@ export function bootstrapDeletion({ context, holder }: ServerParts): BootstrapDe
       },
     },
   };
+}
+
+/** Whether a management token is the oldest global token, as the one of the first servers' files is. */
+function isFirstManager(state: State, { policies, createTimeMs }: AclToken): boolean {
+  if (!policies.some(({ id }) => id === managementPolicy.id)) return false;
+  for (const { value } of treeOf(state, tokenTable).entries(GLOBAL_TOKENS)) {
+    const isBuiltIn = value.accessorId === anonymousToken.accessorId;
+    if (!isBuiltIn && value.createTimeMs < createTimeMs) return false;
+  }
+  return true;
 }
 
 /** The accessor id of the token that a write deletes or updates. */

@@ -53,6 +53,8 @@ export interface WriteGate {
   isLimiting?(): boolean;
   /** Called on the leader of the writer's datacenter, once for each write. */
   beforeSend?(write: PassingWrite): void;
+  /** Called on the primary's leader, for each request that it is asked to execute. */
+  beforeExecute?(endpointName: string, request: unknown): void;
   /**
    * Called on the primary's leader, also for writes that other datacenters have planned. A
    * repeated write comes again with the same `id`. @returns undefined to leave the write as it is.

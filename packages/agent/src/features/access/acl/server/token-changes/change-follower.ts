@@ -21,6 +21,12 @@ import {
 import { tokenRights } from '../../token-rights.js';
 import { AnswerFiles, type StoredAnswer } from './answer-files.js';
 import { fingerprintOf } from './fingerprint.js';
+import {
+  firstNews,
+  isRestoredPrimary,
+  membersWithNews,
+  type SourcedAnswer,
+} from './member-answers.js';
 import { seal, unseal } from './seals.js';
 import { type Question, TokenOverlay } from './token-overlay.js';
 import { WaitingReports } from './waiting-reports.js';
@@ -47,6 +53,7 @@ type Wanted = { readonly secrets?: readonly string[]; readonly spares?: readonly
 /**
  * Asks the primary for changed tokens while this datacenter's copy lags (ADR 78). Each server asks
  * for itself, so a change of the leader loses nothing. A failed call or a restart revives no token.
+ * A restored primary asks the other members instead, until it takes writes or its successor answers.
  */
 export class ChangeFollower implements ServerModule {
   readonly waiting: WaitingReports;
@@ -74,6 +81,8 @@ export class ChangeFollower implements ServerModule {
   #cancelHandover: Cancel | undefined;
   #resolveAtMs = -Infinity;
   #isFollowing = false;
+  /** Whether the last answer came from a member that was not the primary. */
+  #isFromMember = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -84,6 +93,12 @@ export class ChangeFollower implements ServerModule {
   /** Whether the copy lags, and the primary has answered the last call. */
   get isFollowing(): boolean {
     return this.#isFollowing && this.#repeater !== undefined;
+  }
+
+  /** Whether other members stand in for the primary. */
+  get asksMembers(): boolean {
+    if (isRestoredPrimary(this.#parts.holder.state)) return true;
+    return this.#isFromMember && this.#primary !== undefined && !this.#overlay.isEmpty;
   }
 
   /** See {@link TokenOverlay.viewFor}. */
@@ -155,6 +170,7 @@ export class ChangeFollower implements ServerModule {
       if (touched === undefined) this.#overlay.rewind();
       if (this.#source !== undefined) this.#checkSource();
       this.#recall();
+      if (touched === undefined && this.asksMembers) this.#repeater?.trigger();
     });
   }
 
@@ -172,6 +188,7 @@ export class ChangeFollower implements ServerModule {
     // Answers without changes are not stored, so the progress of a sweep is unknown.
     this.#overlay.rewind();
     this.#setSource(last.primary);
+    this.#isFromMember = isRestoredPrimary(state);
     this.#checkSource();
   }
 
@@ -198,7 +215,8 @@ export class ChangeFollower implements ServerModule {
     this.#overlay.prune(holder.state);
     this.#files?.prune(roleOf(holder.state).line);
     const isNeeded =
-      this.#primary !== undefined && (!this.#overlay.isEmpty || (await this.#isLagging()));
+      this.asksMembers ||
+      (this.#primary !== undefined && (!this.#overlay.isEmpty || (await this.#isLagging())));
     if (!isNeeded) {
       this.#isFollowing = false;
       return;
@@ -238,17 +256,19 @@ export class ChangeFollower implements ServerModule {
   async #exchange({ secrets = [], spares = [] }: Wanted): Promise<TokenChanges | undefined> {
     const { context, holder } = this.#parts;
     const primary = this.#primary;
-    if (primary === undefined || this.#repeater === undefined) return undefined;
+    if ((primary === undefined && !this.asksMembers) || this.#repeater === undefined)
+      return undefined;
     const { restoredIndex } = holder;
     try {
       const question = this.#overlay.question(holder.state);
       const wanted = [...secrets.map(fingerprintOf), ...spares.map((one) => one.fingerprint)];
-      const answer = await this.#call(primary, question, wanted);
+      const { source, answer } = await this.#callAny(question, wanted);
       if (primary !== this.#primary || restoredIndex !== holder.restoredIndex) return undefined;
-      this.#setSource(primary);
+      this.#setSource(source);
+      this.#isFromMember = source !== primary;
       this.#wake(this.#overlay.take(holder.state, question, answer, spares));
-      this.#store(primary, question, answer);
-      this.waiting.note(context.config.datacenter, answer.waiting);
+      this.#store(source, question, answer);
+      if (source === primary) this.waiting.note(context.config.datacenter, answer.waiting);
       return answer;
     } catch (error) {
       // The failure of the link is reported by replication.
@@ -258,30 +278,39 @@ export class ChangeFollower implements ServerModule {
     }
   }
 
+  #callAny(question: Question, wanted: readonly string[]): Promise<SourcedAnswer> {
+    const { context, holder } = this.#parts;
+    const primary = this.#primary;
+    if (primary !== undefined && !this.asksMembers) return this.#call(primary, question, wanted);
+    const members = membersWithNews(holder.state, context.config.datacenter);
+    const answers = members.map((member) => this.#call(member, question, wanted));
+    return firstNews(answers, question, context.clock);
+  }
+
   async #call(
-    primary: string,
+    source: string,
     question: Question,
     wanted: readonly string[],
-  ): Promise<TokenChanges> {
+  ): Promise<SourcedAnswer> {
     const { context, holder, requester } = this.#parts;
     const own = context.config.datacenter;
     const nonce = drawId(context.rng);
     const request = { nonce, wanted, ...question };
-    const outbound = { from: own, to: primary, codec: tokenChangesRequestCodec };
+    const outbound = { from: own, to: source, codec: tokenChangesRequestCodec };
     const answer = await requester().serve(tokenChanges, seal(holder.state, outbound, request), {
-      datacenter: primary,
+      datacenter: source,
       token: '',
       signal: timeoutSignal(context.clock, CALL_TIMEOUT_MS),
     });
-    const inbound = { from: primary, to: own, codec: tokenChangesCodec, answers: nonce };
-    return unseal(holder.state, inbound, answer);
+    const inbound = { from: source, to: own, codec: tokenChangesCodec, answers: nonce };
+    return { source, answer: unseal(holder.state, inbound, answer) };
   }
 
   /** The next primary may lack a deletion of the former one. Its first answer says so. */
   #checkSource(): void {
     const { context, holder } = this.#parts;
     const primary = this.#primary;
-    if (primary === this.#source) return;
+    if (primary === this.#source || (this.#isFromMember && this.asksMembers)) return;
     if (primary === undefined && roleOf(holder.state).closed === undefined) this.#clear();
     else if (this.#cancelHandover === undefined) {
       const { clock } = context;
@@ -298,6 +327,7 @@ export class ChangeFollower implements ServerModule {
 
   #clear(): void {
     this.#setSource(undefined);
+    this.#isFromMember = false;
     this.#stored = [];
     this.#files?.clear();
     this.#wake(this.#overlay.clear(this.#parts.holder.state));

@@ -1,4 +1,4 @@
-import { isPrimary } from '@konsul/replicator/core/internal';
+import { covers, isPrimary } from '@konsul/replicator/core/internal';
 import { paceOf } from '@konsul/runtime/internal';
 import { bind, type ServerModule, type ServerParts } from '../../../../../cluster/server-module.js';
 import { RequestError } from '../../../../../request/request-error.js';
@@ -19,7 +19,10 @@ import { WaitingReports } from './waiting-reports.js';
 
 type Parts = Pick<ServerParts, 'context' | 'holder'>;
 
-/** Tells the secondaries that lag of changed tokens, while this server leads the primary. */
+/**
+ * Tells other members of changed tokens, while this server leads. The primary tells the secondaries that
+ * lag, and a secondary tells a primary that was restored from a backup.
+ */
 export class ChangeSource implements ServerModule {
   readonly answers: NonNullable<ServerModule['answers']> = [
     bind(tokenChanges, (message) => this.#answer(message)),
@@ -44,14 +47,14 @@ export class ChangeSource implements ServerModule {
     const inbound = { from: caller, to: own, codec: tokenChangesRequestCodec };
     const request = unseal(holder.state, inbound, message);
     const changes = await this.#find(request);
-    this.waiting.note(caller, changes.waiting);
+    if (isPrimary(roleOf(holder.state), own)) this.waiting.note(caller, changes.waiting);
     const outbound = { from: own, to: caller, codec: tokenChangesCodec, answers: request.nonce };
     return seal(holder.state, outbound, changes);
   }
 
   async #find(request: TokenChangesRequest): Promise<TokenChanges> {
     const { state, keys } = await this.#recent.since(request.held);
-    this.#requireAllData(state);
+    this.#requireAllData(state, request);
     const steps = findChanges(state, keys, request);
     const pace = paceOf(this.#parts.context.clock);
     for (let step = steps.next(); ; step = steps.next()) {
@@ -60,12 +63,18 @@ export class ChangeSource implements ServerModule {
     }
   }
 
-  /** A primary that still collects the data of the others does not know which tokens are valid. */
-  #requireAllData(state: State): void {
+  /**
+   * A primary that still collects the data of the others does not know which tokens are valid. A secondary
+   * must have all that the caller knows, or its answer could undo a later change.
+   */
+  #requireAllData(state: State, { held, cursors }: TokenChangesRequest): void {
     const { datacenter } = this.#parts.context.config;
     const role = roleOf(state);
     if (isPrimary(role, datacenter) && role.closed === undefined) return;
-    throw new RequestError('INVALID', `"${datacenter}" is not a primary that takes writes`);
+    const hasCopy = !isPrimary(role, datacenter) && role.catchUp === undefined;
+    if (hasCopy && covers(role.line, held) && covers(role.line, cursors?.asOf ?? held)) return;
+    const text = `"${datacenter}" is not a primary that takes writes, and has no newer copy`;
+    throw new RequestError('INVALID', text);
   }
 }
 
