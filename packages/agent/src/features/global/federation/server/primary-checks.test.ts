@@ -1,4 +1,5 @@
 import { emptyRoleState } from '@konsul/replicator/core';
+import { systemClock } from '@konsul/runtime';
 import { expect, test, vi } from 'vitest';
 import { PrimaryChecks } from './primary-checks.js';
 
@@ -16,6 +17,7 @@ test.each([
   const replicator = { refusalOf() {}, hasLease: () => true, whenDurable: async () => true };
   const checks = new PrimaryChecks({
     config: { globalData: { durableWrites } } as never,
+    clock: systemClock,
     store,
     replicator: () => replicator as never,
     sendBatch,
@@ -24,6 +26,6 @@ test.each([
     if (isRead !== true) store.state = { ...store.state, line: [] };
     return { refusal: '', run: 'r', index: 1 };
   };
-  await checks.around(write, durability, false, from);
+  await checks.around(write, durability, undefined, from);
   expect(sendBatch.mock.calls).toEqual(sent);
 });

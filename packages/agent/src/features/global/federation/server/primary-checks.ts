@@ -11,6 +11,7 @@ import { notDurable, RequestError } from '../../../../request/request-error.js';
 import type { Durability, GlobalWriteResult } from '../messages.js';
 import { NO_VERSION } from '../requests/indexes.js';
 import { waitingError } from './awaited-members.js';
+import { type AdmittedRequest, DurableAdmission } from './durable-admission.js';
 import type { FederationStore } from './federation-store.js';
 import type { Committed, GlobalCaller } from './global-requests.js';
 import { writeRefused } from './global-writer.js';
@@ -23,6 +24,7 @@ const ANSWERED: readonly string[] = ['', 'repeated', 'conflict'];
 
 export interface PrimaryChecksOptions {
   readonly config: AgentContext['config'];
+  readonly clock: AgentContext['clock'];
   readonly store: Pick<FederationStore, 'state'>;
   /** @throws RequestError unless this server leads. */
   readonly replicator: () => PacingReplicator;
@@ -42,9 +44,14 @@ type Confirmation = Pick<GlobalWriteResult, 'isDurable' | 'notDurableBecause'>;
  */
 export class PrimaryChecks {
   readonly #options: PrimaryChecksOptions;
+  readonly #admission: DurableAdmission;
 
   constructor(options: PrimaryChecksOptions) {
     this.#options = options;
+    this.#admission = new DurableAdmission({
+      clock: options.clock,
+      whenHeld: (timeoutMs) => this.#whenHeld(timeoutMs).catch(() => false),
+    });
   }
 
   /** The durability that the caller's datacenter asks the primary for. */
@@ -55,14 +62,35 @@ export class PrimaryChecks {
   }
 
   /**
-   * @param mayDelay - whether the write may wait for a majority that is far behind.
+   * @param request - set if the write may wait for a majority that is behind.
    * @param from - the secondary that has sent the write. It waits for its copy, so that is not batched.
    */
   async around(
     write: () => Promise<GlobalWriteResult>,
     durability: string,
-    mayDelay = false,
+    request?: AdmittedRequest,
     from?: string,
+  ): Promise<GlobalWriteResult> {
+    const checked = () => this.#check(write, durability, request !== undefined, from);
+    const isPaced = request !== undefined && this.#isDurableByDefault;
+    return await (isPaced ? this.#admission.run(request, checked) : checked());
+  }
+
+  get #isDurableByDefault(): boolean {
+    const { config, store } = this.#options;
+    return config.globalData.durableWrites ?? hasElections(store.state.record);
+  }
+
+  async #whenHeld(timeoutMs: number): Promise<boolean> {
+    const version = syncedVersionOf(this.#options.store.state.line) ?? NO_VERSION;
+    return await this.#options.replicator().whenDurable(version, timeoutMs);
+  }
+
+  async #check(
+    write: () => Promise<GlobalWriteResult>,
+    durability: string,
+    mayDelay: boolean,
+    from: string | undefined,
   ): Promise<GlobalWriteResult> {
     const replicator = this.#options.replicator();
     const { store, logBlocker, config, sendBatch } = this.#options;
@@ -135,11 +163,10 @@ export class PrimaryChecks {
     written: Version | undefined,
     durability: string,
   ): Promise<Confirmation> {
-    const { store, config } = this.#options;
-    const { record, line } = store.state;
+    const { record, line } = this.#options.store.state;
     const isDurable =
       durability === 'always' ||
-      (config.globalData.durableWrites ?? hasElections(record)) ||
+      this.#isDurableByDefault ||
       (durability === 'with-elections' && hasElections(record));
     if (!isDurable) {
       if (replicator.hasLease()) return {};

@@ -53,6 +53,7 @@ export async function executeRequest(
   if (earlier !== undefined) return earlier;
   const entry = endpoint.command?.(request, undefined, state);
   if (isFailure(entry)) throw commandError(entry);
+  for (const gate of gates) gate.beforeExecute?.(endpoint.name, request);
   const logged: LoggedRequest = {
     sent,
     datacenter,
@@ -75,6 +76,15 @@ export async function executeRequest(
   } finally {
     for (const gate of limits) gate.afterAccept?.(arrived);
   }
+}
+
+/** Whether an encoded request can revoke access, or has been executed already. */
+export function mustNotWait(state: State, bytes: Uint8Array): boolean {
+  const sent = globalRequestCodec.decode(bytes);
+  if (isMalformed(sent)) return false;
+  if (storedResult(state, sent.id) !== undefined) return true;
+  const read = readRequest(state, sent);
+  return read?.endpoint.global.mayRevoke?.(read.request) === true;
 }
 
 /**

@@ -22,9 +22,11 @@ import type { State } from '../../../../store/state.js';
 import { federationWrite } from '../endpoints.js';
 import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
 import { vouchedAuthor, voucherFor } from '../write-rights.js';
+import type { AdmittedRequest } from './durable-admission.js';
 import type { FederationStore } from './federation-store.js';
 import type { GlobalWriteRequest } from './global-writer.js';
 import type { PrimaryChecks } from './primary-checks.js';
+import { mustNotWait } from './request-executor.js';
 import type { AdmittedWrite, ArrivedWrite, Author, WriteGate, Writer } from './write-gate.js';
 
 type GlobalWrite = Extract<RoleAction, { readonly type: 'write' }>;
@@ -91,7 +93,7 @@ export class WriteExchange {
     const isHere = this.#options.isLeading() && primary === datacenter;
     if (isHere) {
       const write = () => accept(command, { token, datacenter });
-      return await checks.around(write, durability, this.#mayDelay(accept));
+      return await checks.around(write, durability, this.#requestOf(command, accept));
     }
     // A former leader that is cut off would hold its caller for the whole time of an election between
     // datacenters, although the other servers have a leader. The code makes the error final.
@@ -153,15 +155,22 @@ export class WriteExchange {
     }
     const writer = { token, datacenter: from, ...vouchedAuthor(call, this.#options.holder.state) };
     const write = () => accept(command, writer);
-    return await this.#options.checks.around(write, durability, this.#mayDelay(accept), from);
+    return await this.#options.checks.around(
+      write,
+      durability,
+      this.#requestOf(command, accept),
+      from,
+    );
   }
 
   /**
    * Only requests are delayed, not writes of items. The fallback queues and repeats those for a
    * limited time, which a delay of each one would use up.
    */
-  #mayDelay(accept: Accept): boolean {
-    return accept !== this.#accept;
+  #requestOf(command: Uint8Array, accept: Accept): AdmittedRequest | undefined {
+    if (accept === this.#accept) return undefined;
+    const isExempt = (): boolean => mustNotWait(this.#options.holder.state, command);
+    return { bytes: command.length, isExempt };
   }
 
   /** Proposes a write to this datacenter's log, with the operations that gates add to every write. */
