@@ -14,6 +14,11 @@ declare module '../request/endpoint.js' {
     readsGlobal?(request: Request): boolean;
     /** Whether that data is keys, for which a secondary also asks a primary that is not elected. */
     readonly isOfKeys?: boolean;
+    /**
+     * How a request depends on global data, for a datacenter that may lack it. Undefined: the request
+     * is answered there as usual. Default: `list` for the requests that `readsGlobal` names.
+     */
+    globalRead?(request: Request): GlobalRead | undefined;
   }
 
   interface WriteEndpoint<Request, Response> {
@@ -28,6 +33,12 @@ declare module '../request/endpoint.js' {
     readonly mayWriteGlobal?: boolean;
   }
 }
+
+/**
+ * `item`: the answer is one item that may be global, or else undefined or an empty array.
+ * `list`: the answer depends on any number of global items.
+ */
+export type GlobalRead = 'item' | 'list';
 
 /**
  * A global item that a request names, or all items below a prefix. The result of a `change` depends

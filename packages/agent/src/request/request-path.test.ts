@@ -232,6 +232,8 @@ describe('on the leader', () => {
         requireTokens() {},
         regionsBlocker: vi.fn(),
         peersBlocker: vi.fn(),
+        missingData: vi.fn(),
+        tokensBlocker: vi.fn(),
       };
       role.callRules = [globalDataRule({ holder: role, requests, dataLossGuard })];
       const path = createPath({ isServer: true });

@@ -96,6 +96,11 @@ export class StateHolder {
     this.#registry.fire(touched);
   }
 
+  /** Like {@link wake}, for all keys. */
+  wakeAll(): void {
+    this.#registry.fireAll();
+  }
+
   /** Replaces the state by one from a snapshot, and wakes all requests that wait. */
   abandon(state: State, raftIndex: number): void {
     this.#state = state;

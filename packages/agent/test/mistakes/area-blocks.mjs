@@ -122,4 +122,18 @@ export const mistakes = [
     replacement: '',
     test: 'test/safety/federation-server.test.ts',
   },
+  {
+    name: 'a datacenter that may lack global data calls an item absent',
+    file: `${FEDERATION}/global-data-rule.ts`,
+    text: 'throw missingDataError(missing.because);',
+    replacement: 'return may;',
+    test: 'test/safety/missing-data.test.ts',
+  },
+  {
+    name: 'a caller without the permission learns which global items are missing',
+    file: `${FEDERATION}/global-data-rule.ts`,
+    text: 'may) !== undefined) return may;',
+    replacement: 'may) === null) return may;',
+    test: 'test/safety/missing-data.test.ts',
+  },
 ];

@@ -43,6 +43,8 @@ export type ResponseErrorCode =
   | 'NOT_READY'
   /** The datacenter is new, and waits for the import of Consul's data. A write did not happen. */
   | 'AWAITING_IMPORT'
+  /** The datacenter may lack global data, so it cannot tell whether an item exists. */
+  | 'GLOBAL_DATA_MISSING'
   /** The agent knows no server, or reaches none. A write did not happen. */
   | 'NO_SERVERS'
   /** No route to the datacenter is known or allowed. Nothing was sent to it. */

@@ -48,7 +48,11 @@ const statuses: Readonly<Record<RequestErrorCode, number>> = {
   INTERNAL: 500,
 };
 
-const UNAVAILABLE: readonly string[] = ['LEADER_RATE_LIMITED', 'AWAITING_IMPORT'];
+const UNAVAILABLE: readonly string[] = [
+  'LEADER_RATE_LIMITED',
+  'AWAITING_IMPORT',
+  'GLOBAL_DATA_MISSING',
+];
 
 /**
  * Converts an error of a route into an HTTP error. Returns undefined for an unexpected error (a

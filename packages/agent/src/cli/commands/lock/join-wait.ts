@@ -5,7 +5,8 @@ import type { LockSession, LockWorld } from './lock-session.js';
 const RETRY_MS = 500;
 
 function isUnready(error: unknown): error is AgentError {
-  return error instanceof AgentError && apiErrorOf(error)?.code === 'NOT_READY';
+  const code = error instanceof AgentError && apiErrorOf(error)?.code;
+  return code === 'NOT_READY' || code === 'GLOBAL_DATA_MISSING';
 }
 
 /** Returns a function that prints the first reason why the datacenter is not ready. */

@@ -31,6 +31,8 @@ const tokensCodec = listCodec(tokenTable.record);
 export const policyGet: ReadEndpoint<AclQuery, readonly AclPolicy[]> = {
   name: 'ACL.PolicyRead',
   kind: 'read',
+  // A request without an id or a name only tests the caller's permission.
+  globalRead: ({ id, name }) => (id || name ? 'item' : undefined),
   readsGlobal: () => true,
   rule: reader,
   request: queryCodec,
@@ -57,6 +59,7 @@ export const policyList: ReadEndpoint<AclQuery, readonly AclPolicy[], Filtered<A
 export const roleGet: ReadEndpoint<AclQuery, readonly AclRole[]> = {
   name: 'ACL.RoleRead',
   kind: 'read',
+  globalRead: () => 'item',
   readsGlobal: () => true,
   rule: reader,
   request: queryCodec,
@@ -91,6 +94,7 @@ export const roleList: ReadEndpoint<AclQuery, readonly AclRole[], Filtered<AclRo
 export const tokenGet: ReadEndpoint<AccessorInput, readonly AclToken[]> = {
   name: 'ACL.TokenRead',
   kind: 'read',
+  globalRead: () => 'item',
   rule: tokenReader,
   request: messageCodec<AccessorInput>({ accessorId: text(1) }),
   response: tokensCodec,
@@ -123,6 +127,7 @@ export const tokenSelf: ReadEndpoint<SecretInput, readonly AclToken[]> = {
 export const tokenList: ReadEndpoint<TokenFilter, readonly AclToken[], Filtered<AclToken>> = {
   name: 'ACL.TokenList',
   kind: 'read',
+  globalRead: () => 'list',
   rule: tokenReader,
   request: tokenFilterCodec,
   response: tokensCodec,

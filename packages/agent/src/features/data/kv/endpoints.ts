@@ -77,6 +77,7 @@ function keyRead(name: ByteString): AclDemand {
 export const kvGet: ReadEndpoint<KeyRequest, KvPair | undefined> = {
   name: 'KVS.Get',
   kind: 'read',
+  globalRead: ({ key }) => (key.startsWith(GLOBAL_PREFIX) ? 'item' : undefined),
   readsGlobal: ({ key }) => key.startsWith(GLOBAL_PREFIX),
   isOfKeys: true,
   rule: demandAll(({ key }) => [keyRead(key)]),

@@ -93,6 +93,7 @@ export const queryList: ReadEndpoint<
 export const queryGet: ReadEndpoint<NameRequest, readonly PreparedQuery[]> = {
   name: 'PreparedQuery.Get',
   kind: 'read',
+  globalRead: () => 'item',
   rule: {
     // Reading a query without a name needs no right: the caller knows its id, which is secret.
     authorise: demandAll<NameRequest>(({ name: id }, state) => {

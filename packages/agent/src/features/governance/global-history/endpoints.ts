@@ -26,6 +26,7 @@ const reader = demandAll<HistoryRequest>(
 export const historyGet: ReadEndpoint<HistoryRequest, readonly ShownRevision[]> = {
   name: 'GlobalHistory.Get',
   kind: 'read',
+  globalRead: () => 'item',
   rule: reader,
   request: historyRequestCodec,
   response: revisionsCodec,

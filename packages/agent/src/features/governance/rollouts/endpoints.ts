@@ -64,6 +64,7 @@ export const rolloutList: ReadEndpoint<NoRequest, readonly Rollout[]> = {
 export const rolloutGet: ReadEndpoint<string, readonly Rollout[]> = {
   name: 'Rollout.Get',
   kind: 'read',
+  globalRead: () => 'item',
   rule: {
     authorise: mayLook.authorise,
     show(rollouts, may) {

@@ -6,7 +6,7 @@ import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import type { Filtered } from '../../../store/filtered.js';
-import { listCodec, messageCodec, text } from '../../../store/message.js';
+import { flag, listCodec, maybe, messageCodec, text } from '../../../store/message.js';
 import { listValue, listValues } from '../../../store/read-table.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { GlobalRule, GlobalWriteEndpoint } from '../../global-rule.js';
@@ -30,9 +30,18 @@ export interface EntryQuery {
   readonly kind: string;
   /** Ignored when all entries of a kind are listed. */
   readonly name: string;
+  /**
+   * Whether a caller will be told that a missing entry does not exist. The agent's own lookups, such as
+   * those of DNS, do without the entry while the datacenter lacks global data.
+   */
+  readonly isForCaller?: boolean | undefined;
 }
 
-const queryCodec: Codec<EntryQuery> = messageCodec({ kind: text(1), name: text(2) });
+const queryCodec: Codec<EntryQuery> = messageCodec<EntryQuery>({
+  kind: text(1),
+  name: text(2),
+  isForCaller: maybe(flag(3)),
+});
 const entriesCodec: Codec<readonly ConfigEntry[]> = listCodec(configTable.record);
 
 /**
@@ -52,6 +61,7 @@ export function entryDemands(
 export const configGet: ReadEndpoint<EntryQuery, readonly ConfigEntry[]> = {
   name: 'ConfigEntry.Get',
   kind: 'read',
+  globalRead: ({ isForCaller }) => (isForCaller === true ? 'item' : undefined),
   readsGlobal: () => true,
   rule: demandAll((query, state) => entryDemands(state, query, 'read')),
   request: queryCodec,
@@ -72,6 +82,8 @@ const visible: AccessRule<unknown, readonly ConfigEntry[]> = {
 export const configList: ReadEndpoint<EntryQuery, readonly ConfigEntry[], Filtered<ConfigEntry>> = {
   name: 'ConfigEntry.List',
   kind: 'read',
+  // Gateways follow the resolvers, and the global data may have to come through a gateway.
+  globalRead: ({ kind }) => (kind === 'service-resolver' ? undefined : 'list'),
   readsGlobal: () => true,
   rule: visible,
   request: queryCodec,

@@ -86,7 +86,7 @@ function readEntry(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<AnswerTo<'GET /v1/config/:kind/:name'>> {
-  const query = { kind: kindOf(request), name: request.parameter('name') };
+  const query = { kind: kindOf(request), name: request.parameter('name'), isForCaller: true };
   const missing = `Config entry not found for "${query.kind}" / "${query.name}"`;
   return answerRead(context, request, {
     endpoint: configGet,

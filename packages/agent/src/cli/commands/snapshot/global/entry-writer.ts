@@ -15,6 +15,7 @@ const BUSY: readonly ApiErrorCode[] = ['RATE_LIMITED', 'LEADER_RATE_LIMITED', 'O
 const GENERAL: readonly ApiErrorCode[] = [
   ...BUSY,
   'DATACENTER_UNREACHABLE',
+  'GLOBAL_DATA_MISSING',
   'HEAP_FULL',
   'NO_LEADER',
   'NO_PATH_TO_DATACENTER',

@@ -12,6 +12,7 @@ import { globalPermissions } from '../global-rights.js';
 import { isFederated } from '../table.js';
 import { type DataLossGuard, requireGlobalData } from './data-loss-guard.js';
 import type { Committed, GlobalRequests } from './global-requests.js';
+import { globalReadOf, mayDenyItem, missingDataError } from './missing-data.js';
 
 export interface GlobalDataRuleOptions {
   readonly holder: { readonly state: State };
@@ -24,11 +25,21 @@ export interface GlobalDataRuleOptions {
  * them to the primary. A datacenter that may have lost this data refuses them.
  */
 export function globalDataRule(options: GlobalDataRuleOptions): CallRule {
-  const { requests, dataLossGuard } = options;
+  const { holder, requests, dataLossGuard } = options;
   return {
     onTokenRefused(call) {
       // The caller's datacenter knows the token, and would take a denial for final.
       if (call.options.route?.length) dataLossGuard.requireTokens();
+      // Tools take "ACL not found" to mean that the token which they read is gone.
+      const because = globalReadOf(call) && dataLossGuard.tokensBlocker();
+      if (because) throw missingDataError(because);
+    },
+    restrict(call, may) {
+      const missing = globalReadOf(call) && dataLossGuard.missingData();
+      if (missing === undefined || !mayDenyItem(call, holder.state, missing)) return may;
+      // A caller without the permission must not learn from the refusal which items are here.
+      if (call.endpoint.rule.authorise(call.request, holder.state, may) !== undefined) return may;
+      throw missingDataError(missing.because);
     },
     rightsForRequest({ endpoint, request }, may) {
       if (endpoint.kind !== 'write' || may.globally === undefined) return may;
