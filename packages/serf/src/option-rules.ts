@@ -117,6 +117,7 @@ export const JOIN_OPTION_RULES: OptionRules<JoinOptions> = {
     ignoreOldEvents: option.flag,
     isNameChecked: option.flag,
     isDryRun: option.flag,
+    onPeerFailed: option.callback,
     onNameHeld: option.callback,
     onTurnedAway: option.callback,
   },

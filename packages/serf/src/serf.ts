@@ -1,5 +1,6 @@
 import type { Clock, Disk, Endpoint, EventSource, Logger, Metrics, Rng } from '@konsul/runtime';
 import type {
+  JoinFailure,
   GossipKey,
   HostLookup,
   Keyring,
@@ -149,6 +150,8 @@ export interface JoinOptions {
    * the other's members, so a real join can still be refused because of those. Default false.
    */
   readonly isDryRun?: boolean;
+  /** Called before the join resolves, for each peer that has failed while another one accepted. */
+  readonly onPeerFailed?: (failure: JoinFailure) => void;
   /**
    * Called before the join resolves if the pool already has a member with our name at another
    * address. The pool accepts us only once it has declared that member dead. That takes a few

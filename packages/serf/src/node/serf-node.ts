@@ -233,6 +233,7 @@ class SerfNode extends HubSource<SerfEvents> implements Serf {
     if (outcome.type !== 'joined') return [];
     if (outcome.nameHeldBy !== undefined) options.onNameHeld?.(outcome.nameHeldBy);
     if (outcome.turnedAwayCount !== undefined) options.onTurnedAway?.(outcome.turnedAwayCount);
+    for (const failure of outcome.failures) options.onPeerFailed?.(failure);
     return outcome.failures;
   }
 
