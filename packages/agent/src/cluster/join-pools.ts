@@ -5,7 +5,7 @@ import type { AgentContext } from './agent-context.js';
 import { findingPool } from './finding-pool.js';
 import type { LanPool } from './gossip/known-servers.js';
 import { keepServers, reportingJoins } from './keep-servers.js';
-import { retryJoin } from './retry-join.js';
+import { type RetryJoinOptions, retryJoin } from './retry-join.js';
 import type { SilentAddresses } from './silent-addresses.js';
 
 const POLL_MS = 50;
@@ -75,12 +75,12 @@ export function joinPools(
   if (!isDue())
     logger.info('the WAN pool is joined once this server has caught up with its cluster');
   // These joins raise and clear no condition, since the pool works without their addresses.
-  const tryFurther = (): Cancel | undefined =>
+  const onJoined = (): void =>
     silentAddresses?.tryFurther({
       ...shared,
       pool: wan,
       join: findingPool(wan, shared, searches.signal).join,
-      addresses: () => config.retryJoinWan,
+      addresses: [...config.startJoinWan, ...config.retryJoinWan],
       defaultPort: config.ports.serfWan,
       intervalMs: config.retryIntervalWanMs,
     });
@@ -88,40 +88,32 @@ export function joinPools(
     joinWan(
       context,
       joinsOf(wan, 'the WAN pool', ({ tags }) => tags['dc'] !== config.datacenter),
-      { onExhausted, tryFurther },
+      { onExhausted, onJoined },
     ),
   );
   wanSignal?.addEventListener('abort', () => {
     ofWan();
+    silentAddresses?.stop();
     conditions.clear('join-failing', 'the WAN pool');
   });
-  return [ofLan, again, ofWan, stopSearches];
+  return [ofLan, again, ofWan, () => silentAddresses?.stop(), stopSearches];
 }
 
 function joinWan(
   { config, clock, rng, logger }: AgentContext,
   wanJoins: Pick<Parameters<typeof keepServers>[0], 'pool' | 'isOther'>,
-  {
-    onExhausted,
-    tryFurther,
-  }: Pick<PoolJoins, 'onExhausted'> & { tryFurther(): Cancel | undefined },
+  listeners: Pick<RetryJoinOptions, 'onExhausted' | 'onJoined'>,
 ): Cancel {
-  const addresses = [...config.startJoinWan, ...config.retryJoinWan];
-  // Without addresses, a reload may bring the first ones.
-  let further = addresses.length === 0 ? tryFurther() : undefined;
   const ofWan = retryJoin({
     clock,
     rng,
     logger,
-    onExhausted,
+    ...listeners,
     pool: wanJoins.pool,
     poolName: 'WAN',
-    addresses,
+    addresses: [...config.startJoinWan, ...config.retryJoinWan],
     intervalMs: config.retryIntervalWanMs,
     attemptCountMax: config.retryMaxWan,
-    onJoined() {
-      further = tryFurther();
-    },
   });
   const wanAgain = keepServers({
     ...wanJoins,
@@ -135,7 +127,6 @@ function joinWan(
   return () => {
     ofWan();
     wanAgain();
-    further?.();
   };
 }
 

@@ -12,8 +12,7 @@ const INTERVAL_COUNT_MAX = 4;
 export interface FurtherTries {
   readonly pool: Pick<Serf, 'members' | 'on' | 'off'>;
   readonly join: Serf['join'];
-  /** The present value of `retry_join_wan`. */
-  readonly addresses: () => readonly string[];
+  readonly addresses: readonly string[];
   readonly defaultPort: number;
   readonly intervalMs: number;
   readonly clock: Clock;
@@ -36,6 +35,7 @@ interface Silence {
 export class SilentAddresses implements ServerModule {
   readonly #answered = new Set<string>();
   readonly #silent = new Map<string, Silence>();
+  #stop: Cancel | undefined;
 
   /** The addresses whose last try has failed, without the secrets of a provider's query. */
   list(): readonly { readonly address: string; readonly reason: string }[] {
@@ -45,8 +45,8 @@ export class SilentAddresses implements ServerModule {
     }));
   }
 
-  /** Call it once some address has answered. @returns a function that stops the tries. */
-  tryFurther(tries: FurtherTries): Cancel {
+  /** Call it once, when some address has answered. */
+  tryFurther(tries: FurtherTries): void {
     const { pool, intervalMs, clock, rng, logger } = tries;
     const review = (): void => this.#review(tries);
     const repeater = createRepeater({
@@ -55,31 +55,35 @@ export class SilentAddresses implements ServerModule {
       rng,
       task: async () => {
         review();
-        const open = new Set(tries.addresses()).difference(this.#answered);
+        const open = new Set(tries.addresses).difference(this.#answered);
         await Promise.all(Array.from(open, (address) => this.#try(address, tries)));
       },
       onError: (error) => logger.warn('failed to try the addresses of retry_join_wan', { error }),
     });
     pool.on('member-join', review);
     repeater.trigger();
-    return () => {
+    this.#stop = () => {
       pool.off('member-join', review);
       repeater.stop();
-      this.#silent.clear();
     };
   }
 
-  /** Forgets the addresses that members have, and those that a reload has removed. */
+  stop(): void {
+    this.#stop?.();
+    this.#silent.clear();
+  }
+
+  /** An address also counts as answered if gossip has brought a member that has it. */
   #review({ pool, addresses, defaultPort }: FurtherTries): void {
-    const open = new Set(addresses()).difference(this.#answered);
+    const open = new Set(addresses).difference(this.#answered);
     const members = open.size === 0 ? [] : pool.members();
     for (const address of open) {
       const { host, port } = parseEndpoint(address, defaultPort) ?? {};
-      if (members.some(({ endpoint }) => endpoint.host === host && endpoint.port === port))
-        this.#answered.add(address);
+      if (!members.some(({ endpoint }) => endpoint.host === host && endpoint.port === port))
+        continue;
+      this.#answered.add(address);
+      this.#silent.delete(address);
     }
-    for (const address of this.#silent.keys())
-      if (!open.has(address) || this.#answered.has(address)) this.#silent.delete(address);
   }
 
   async #try(address: string, { join, logger }: FurtherTries): Promise<void> {

@@ -54,11 +54,11 @@ test('explain joins no pool', () =>
     expect(await datacentersAt(sites, 'dc2')).toEqual(['dc2', 'dc3']);
   }));
 
-test('an address that a reload has removed is not tried again', () =>
+test('an address that was removed from the files is not tried again', () =>
   withIslands(async (sites, heal) => {
     await sites.reload(listing(ADDRESSES.dc3), 'dc2-server1');
     await sites.reload(listing(ADDRESSES.dc2), 'dc3-server1');
-    await sites.federation.sleep(60_000);
+    await sites.restart('dc2-server1', 'dc3-server1');
     heal();
     await sites.federation.sleep(300_000);
     expect(await datacentersAt(sites, 'dc1')).toEqual(['dc1']);

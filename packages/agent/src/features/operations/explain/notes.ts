@@ -64,7 +64,7 @@ export const noteKinds = {
   },
   'wan-address-silent': {
     text: 'is in retry_join_wan, and has not answered since this server started',
-    cure: 'Unless its server is only down, correct or remove the address. The server keeps trying it.',
+    cure: 'Unless its server is only down, correct or remove the address, and restart this server. Until then, it keeps trying the address.',
   },
   'removed-still-linked': {
     text: 'is no longer in one federation with this datacenter, but is still linked with it',
