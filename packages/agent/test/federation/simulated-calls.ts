@@ -46,9 +46,11 @@ export class DatacenterCalls {
     return (text === '' ? undefined : JSON.parse(text)) as Answer;
   }
 
+  /** Undefined if the datacenter does not show the key, also because it lacks the global data. */
   async key(key: string): Promise<ShownKey | undefined> {
     const answer = await this.ask(`GET kv/${key}`);
-    if (answer.status === 404) return undefined;
+    if (answer.status === 404 || answer.headers['x-konsul-error'] === 'GLOBAL_DATA_MISSING')
+      return undefined;
     const [pair] = answer.json() as [{ Value: string | null; ModifyIndex: number }];
     return { value: Buffer.from(pair.Value ?? '', 'base64').toString(), index: pair.ModifyIndex };
   }

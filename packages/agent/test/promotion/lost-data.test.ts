@@ -7,8 +7,12 @@ import { destroy, withoutFederation } from './emptied-datacenters.js';
 const ONCE = 'PUT kv/global/once?cas=0';
 const REGION = { Kind: 'region', Name: 'eu', Datacenters: ['dc1'], KeyPrefixes: ['eu/'] };
 
-async function expectRefusal(asking: Promise<{ status: number; text: string }>, cause: RegExp) {
-  expect(await asking).toMatchObject({ status: 500, text: expect.stringMatching(cause) });
+async function expectRefusal(
+  asking: Promise<{ status: number; text: string }>,
+  cause: RegExp,
+  status = 500,
+) {
+  expect(await asking).toMatchObject({ status, text: expect.stringMatching(cause) });
 }
 
 test('an emptied first primary takes no global writes and shows no keys until it is back', async () => {
@@ -27,8 +31,8 @@ test('an emptied first primary takes no global writes and shows no keys until it
     await Promise.all([
       expectRefusal(dc1.ask(`${ONCE}&durable`, 'again'), listed),
       expectRefusal(dc1.ask(ONCE, 'again'), listed),
-      expectRefusal(dc1.ask('GET kv/global/once?consistent'), listed),
-      expectRefusal(dc1.ask('GET config/region?consistent'), listed),
+      expectRefusal(dc1.ask('GET kv/global/once?consistent'), listed, 503),
+      expectRefusal(dc1.ask('GET config/region?consistent'), listed, 503),
       expectRefusal(dc1.ask('DELETE kv/global/once'), listed),
       expectRefusal(dc1.ask('PUT acl/policy', { Name: 'mine' }), listed),
       ...reads.map((path) => expectRefusal(dc2.ask(`GET kv/${path}dc=dc1`), /knows its regions/)),
@@ -54,7 +58,7 @@ test('writes that reach an emptied primary wait for its successor', async () => 
     await until(async () => (await status('dc1'))?.LastError.includes('federate') === true);
     expect(await status('dc2')).toMatchObject({ Primary: 'dc1' });
     await Promise.all([dc2, dc2.as(token.SecretID)].map((caller) => caller.ok('PUT kv/global/a')));
-    expect(await dc1.key('global/a')).toBeUndefined();
+    await expectRefusal(dc1.ask('GET kv/global/a'), /whose data it has lost/, 503);
   });
 });
 
