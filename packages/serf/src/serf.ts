@@ -1,8 +1,8 @@
 import type { Clock, Disk, Endpoint, EventSource, Logger, Metrics, Rng } from '@konsul/runtime';
 import type {
-  JoinFailure,
   GossipKey,
   HostLookup,
+  JoinFailure,
   Keyring,
   KeyringSource,
   MemberlistCodecOptions,
