@@ -107,7 +107,7 @@ export const mistakes = [
   {
     name: 'a write is not durable by default, although the primary is elected',
     file: 'features/global/federation/server/primary-checks.ts',
-    text: 'durableWrites ?? hasElections(record)',
+    text: 'durableWrites ?? hasElections(store.state.record)',
     replacement: 'durableWrites ?? false',
     test: 'test/safety/global-writes.test.ts',
   },

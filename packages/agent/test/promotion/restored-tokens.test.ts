@@ -1,9 +1,10 @@
-// A restored primary that takes no writes yet judges tokens by what the other members know.
+// A restored datacenter without a working primary judges tokens by what the other members know.
 import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
 import { HUB, inSites, type Sites, SPOKE } from '../area-blocks/sites.js';
+import { inFederation } from '../federation/simulated-calls.js';
 import { withBackup } from './backup-commands.js';
-import { VOTER } from './elected-federation.js';
+import { electedOf, VOTER } from './elected-federation.js';
 
 const MANAGER = { Policies: [{ Name: 'global-management' }] };
 const SEEDS = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 1) }, (_, at) => at + 1);
@@ -85,4 +86,27 @@ test('a member that is older than the backup changes no token', () =>
     await federation.sleep(10_000);
     expect(await statusOf(sites, undeleted)).toBe(200);
     expect(await statusOf(sites, deleted)).toBe(403);
+  }));
+
+test('a restored secondary asks another one while the primary is down', () =>
+  inFederation({ datacenters: ['dc1', 'dc2', 'dc3'] }, async (scenario) => {
+    const { federation, dc1, dc2, until, inSync } = scenario;
+    const deleted = await dc1.ok<api.AclToken>('PUT acl/token', MANAGER);
+    await inSync();
+    const { bytes } = await dc2.ask('GET snapshot');
+    await dc1.ok(`DELETE acl/token/${deleted.AccessorID}`);
+    await federation.sleep(2000);
+    const restart = electedOf(scenario).crash('dc1');
+    const line = 'backup restore -yes dc1.tgz';
+    expect(await withBackup(federation, { at: 'dc2', bytes, line })).toMatchObject({ code: 0 });
+    const isRefused = async (): Promise<boolean> =>
+      (await dc2.as(deleted.SecretID ?? '').ask('GET operator/raft/configuration')).status === 403;
+    await until(isRefused);
+    electedOf(scenario).crash('dc2')();
+    await federation.sleep(30_000);
+    expect(await isRefused()).toBe(true);
+    await dc2.ok('GET operator/raft/configuration');
+    restart();
+    await federation.sleep(30_000);
+    expect(await isRefused()).toBe(true);
   }));

@@ -53,7 +53,7 @@ type Wanted = { readonly secrets?: readonly string[]; readonly spares?: readonly
 /**
  * Asks the primary for changed tokens while this datacenter's copy lags (ADR 78). Each server asks
  * for itself, so a change of the leader loses nothing. A failed call or a restart revives no token.
- * A restored primary asks the other members instead, until it takes writes or its successor answers.
+ * A restored server that has no primary, or does not reach it, asks the other members instead.
  */
 export class ChangeFollower implements ServerModule {
   readonly waiting: WaitingReports;
@@ -83,6 +83,8 @@ export class ChangeFollower implements ServerModule {
   #isFollowing = false;
   /** Whether the last answer came from a member that was not the primary. */
   #isFromMember = false;
+  /** Whether a restore has replaced the state, and nobody has answered since. */
+  #isUnconfirmed = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -167,7 +169,10 @@ export class ChangeFollower implements ServerModule {
 
   #listen(): void {
     this.#stopListening ??= this.#parts.holder.onChanged((touched) => {
-      if (touched === undefined) this.#overlay.rewind();
+      if (touched === undefined) {
+        this.#overlay.rewind();
+        this.#isUnconfirmed = this.#repeater !== undefined;
+      }
       if (this.#source !== undefined) this.#checkSource();
       this.#recall();
       if (touched === undefined && this.asksMembers) this.#repeater?.trigger();
@@ -188,7 +193,8 @@ export class ChangeFollower implements ServerModule {
     // Answers without changes are not stored, so the progress of a sweep is unknown.
     this.#overlay.rewind();
     this.#setSource(last.primary);
-    this.#isFromMember = isRestoredPrimary(state);
+    const isOfEpoch = record.epoch === last.epoch || isRestoredPrimary(state);
+    this.#isFromMember = isOfEpoch && record.primary !== last.primary;
     this.#checkSource();
   }
 
@@ -219,6 +225,7 @@ export class ChangeFollower implements ServerModule {
       (this.#primary !== undefined && (!this.#overlay.isEmpty || (await this.#isLagging())));
     if (!isNeeded) {
       this.#isFollowing = false;
+      this.#isUnconfirmed = false;
       return;
     }
     let answer = await this.#ask({});
@@ -266,6 +273,7 @@ export class ChangeFollower implements ServerModule {
       if (primary !== this.#primary || restoredIndex !== holder.restoredIndex) return undefined;
       this.#setSource(source);
       this.#isFromMember = source !== primary;
+      this.#isUnconfirmed = false;
       this.#wake(this.#overlay.take(holder.state, question, answer, spares));
       this.#store(source, question, answer);
       if (source === primary) this.waiting.note(context.config.datacenter, answer.waiting);
@@ -278,13 +286,20 @@ export class ChangeFollower implements ServerModule {
     }
   }
 
-  #callAny(question: Question, wanted: readonly string[]): Promise<SourcedAnswer> {
+  async #callAny(question: Question, wanted: readonly string[]): Promise<SourcedAnswer> {
     const { context, holder } = this.#parts;
     const primary = this.#primary;
-    if (primary !== undefined && !this.asksMembers) return this.#call(primary, question, wanted);
-    const members = membersWithNews(holder.state, context.config.datacenter);
+    let members = membersWithNews(holder.state, context.config.datacenter);
+    if (primary !== undefined && !this.asksMembers) {
+      try {
+        return await this.#call(primary, question, wanted);
+      } catch (error) {
+        if (!this.#isUnconfirmed) throw error;
+        members = members.filter((member) => member !== primary);
+      }
+    }
     const answers = members.map((member) => this.#call(member, question, wanted));
-    return firstNews(answers, question, context.clock);
+    return await firstNews(answers, question, context.clock);
   }
 
   async #call(
