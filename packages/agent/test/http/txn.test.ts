@@ -278,3 +278,18 @@ describe('an invalid transaction', () => {
     await own.stop();
   });
 });
+
+test('a read-only transaction returns a tree of any size, but repeats at most 16 MiB', async () => {
+  const keys = Array.from({ length: 40 }, (_, at) => `big/${at}`);
+  for (const key of keys) await run(set(key, 'x'.repeat(300_000)));
+  const tree = kv('get-tree', 'big/');
+  const statusOf = async (...operations: unknown[]) => (await run(...operations)).status;
+  expect(await statusOf(tree, tree, kv('get-tree', 'other/'))).toBe(200);
+  expect(await statusOf(...keys.map((key) => kv('get', key)), tree)).toBe(200);
+  expect(parse(await run(tree, kv('get-tree', 'big'), kv('get-tree', '')))).toMatchObject({
+    Results: null,
+    Errors: [{ OpIndex: 1, What: expect.stringContaining('read each key once') }],
+  });
+  expect(await statusOf(...Array(64).fill(tree))).toBe(409);
+  expect(await statusOf(...Array(64).fill(kv('get', 'big/0')))).toBe(409);
+});

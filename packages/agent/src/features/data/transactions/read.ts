@@ -7,6 +7,7 @@ import { checkTable, nodeTable, serviceTable } from '../catalog/table.js';
 import { listKv } from '../kv/pairs.js';
 import { kvTable, tombstoneTable } from '../kv/table.js';
 import { noRecord, type TxnItem, type TxnOperation, type TxnRecord } from './messages.js';
+import { excessiveRepetition, REPEATED_BYTES_MAX } from './repeated-reads.js';
 import { step } from './run.js';
 import { txnError } from './txn-error.js';
 
@@ -23,6 +24,11 @@ export function readTxn(
 ): QueryAnswer<Filtered<TxnItem>> {
   for (const { name } of TABLES) watch.addPrefix(name, '');
   const index = tablesIndex(state, ...TABLES);
+  const excessAt = excessiveRepetition(state, operations);
+  if (excessAt !== undefined) {
+    const what = `the operations return more than ${REPEATED_BYTES_MAX} bytes of the same keys again; read each key once`;
+    return { index, value: [txnError(excessAt, what)] };
+  }
   const scratch = new StateTransaction(state, index);
   const outcomes = operations.map((operation) =>
     operation.verb === 'get-tree' && operation.kv !== undefined
