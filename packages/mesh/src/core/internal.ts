@@ -2,6 +2,7 @@
 
 export type { CallerGroup } from './caller-groups.js';
 export { callerGroupsOf } from './caller-groups.js';
+export { declaredProtocol } from './config-lookup.js';
 export { envoyWarningsOf } from './entry-warnings.js';
 export { methodsPatternOf, pathPatternOf } from './envoy-bounds.js';
 export * from './index.js';
@@ -48,3 +49,4 @@ export { splitsOf } from './splits.js';
 export type { Destination, ResolverEntry, Target } from './targets.js';
 export { isForeign, resolveTargets } from './targets.js';
 export { balancingOf } from './upstream-tuning.js';
+export { wanTagOf } from './wan-tag.js';

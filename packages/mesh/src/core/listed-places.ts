@@ -1,5 +1,6 @@
 import type { WeightedPlace } from './mesh-plan.js';
 import type { ListedInstance } from './plan-source.js';
+import { wanTagOf } from './wan-tag.js';
 
 export interface ListView {
   /** Whether the caller is in another datacenter, and so prefers WAN addresses. */
@@ -19,11 +20,13 @@ export function placesOf(
     const weight = weightOf(instance, isOnlyPassing);
     if (weight < 1) return [];
     const { Node, Service } = instance;
-    const wan = isFar ? Service.TaggedAddresses?.['wan'] : undefined;
-    const ofNode = (isFar && Node.TaggedAddresses?.['wan']) || Node.Address;
+    if (!isFar) return { host: Service.Address || Node.Address, port: Service.Port, weight };
+    const [ofService, ofNode] = [Service.TaggedAddresses ?? {}, Node.TaggedAddresses ?? {}];
+    const wan = ofService[wanTagOf(Service.Address, (tag) => ofService[tag]?.Address) ?? 'wan'];
+    const nodeHost = ofNode[wanTagOf(Node.Address, (tag) => ofNode[tag]) ?? 'wan'] || Node.Address;
     return {
-      host: wan?.Address || Service.Address || ofNode,
-      port: wan?.Port || Service.Port,
+      host: wan?.Address || Service.Address || nodeHost,
+      port: wan?.Port || ofService['wan']?.Port || Service.Port,
       weight,
     };
   });

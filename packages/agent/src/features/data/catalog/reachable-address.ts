@@ -1,12 +1,15 @@
+import { wanTagOf } from '@konsul/mesh/core/internal';
 import type { CatalogNode, ServiceAddress, ServiceDefinition } from './model.js';
+
+const WAN_TAGS = ['wan', 'wan_ipv4', 'wan_ipv6'];
 
 /** Describes the client that an answer with addresses is for. */
 export interface AddressView {
   /** Whether the client is in another datacenter and needs WAN addresses. */
   readonly isTranslated: boolean;
   /**
-   * The address family that the client can use. If absent, any family will do, and tagged addresses
-   * such as `lan_ipv4` are ignored.
+   * The address family that the client can use. If absent, any family will do, and
+   * `lan_ipv4` and `lan_ipv6` are ignored.
    */
   readonly family?: 'ipv4' | 'ipv6';
 }
@@ -30,11 +33,12 @@ export function serviceAddress(
   { address, port, taggedAddresses }: ServiceDefinition,
   view: AddressView,
 ): ServiceAddress {
-  const portTag = view.isTranslated ? taggedAddresses['wan'] : undefined;
-  return {
-    address: reached(address, (tag) => taggedAddresses[tag]?.address, view),
-    port: portTag === undefined || portTag.port === 0 ? port : portTag.port,
-  };
+  const tagged = (tag: string): string | undefined => taggedAddresses[tag]?.address;
+  const host = reached(address, tagged, view);
+  if (!view.isTranslated) return { address: host, port };
+  const tag = host === address ? undefined : WAN_TAGS.find((one) => tagged(one) === host);
+  const wanPort = taggedAddresses[tag ?? 'wan']?.port || taggedAddresses['wan']?.port;
+  return { address: host, port: wanPort || port };
 }
 
 /**
@@ -49,17 +53,15 @@ function reached(
   // The usual case has no other address to choose, and runs for each instance in a DNS lookup.
   const lan = family && tagged(family === 'ipv4' ? 'lan_ipv4' : 'lan_ipv6');
   if (!isTranslated && (!lan || lan === registered)) return registered;
-  const ofFamily = (place: string): readonly string[] =>
-    family === undefined ? [] : [`${place}_${family}`];
-  const wide = isTranslated ? [...ofFamily('wan'), 'wan'] : [];
+  if (family === undefined) return tagged(wanTagOf(registered, tagged) ?? 'wan') || registered;
+  const wide = isTranslated ? [`wan_${family}`, 'wan'] : [];
   // Ignore a tagged address that equals the registered one: Consul's agents set `wan_ipv4` to the
   // registered address even if `wan` is another one.
   const given = (tags: readonly string[]): readonly string[] =>
     tags
       .map((tag) => tagged(tag) ?? '')
       .filter((address) => address !== '' && address !== registered);
-  if (family === undefined) return given(wide)[0] ?? registered;
-  const own = given(ofFamily('lan'));
+  const own = given([`lan_${family}`]);
   // For a client in another datacenter, prefer the registered address to the tagged LAN address,
   // which may be in a private network.
   const others = isTranslated ? [registered, ...own] : [...own, registered];

@@ -1,6 +1,7 @@
 import { formatEndpoint } from '@konsul/runtime/core/internal';
 import { canonicalAddress } from '../../data/catalog/address-owner.js';
 import { isLoopback } from '../../data/catalog/loopback.js';
+import { serviceAddress } from '../../data/catalog/reachable-address.js';
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
 import type { ServiceHealth } from '../../data/catalog/service-health.js';
 import type { Cause } from './causes.js';
@@ -115,7 +116,7 @@ function missingPort(instance: ServiceHealth): readonly Finding[] {
 
 /** An instance that is on loopback for all callers has a cause of its own. */
 function loopbackForWan(instance: ServiceHealth): readonly Finding[] {
-  const { address = '' } = instance.service.taggedAddresses['wan'] ?? {};
+  const { address } = serviceAddress(instance.service, { isTranslated: true });
   if (!isLoopback(address) || isLoopback(hostOf(instance))) return [];
   return [finding(instance, `agents with translate_wan_addrs give ${address}`)];
 }
