@@ -144,3 +144,20 @@ test('Connection hides from the service neither the length of a body nor a heade
   expect(String(await allOf(socket)).match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(['200', '403']);
   expect(seen).toEqual([`GET /a ${hidden.trim()}`]);
 });
+
+test("a caller with a plain allow reaches a TCP service unread, beside another's Permissions", async () => {
+  const { mesh, port, seen } = await start();
+  mesh.agent.set('config/service-defaults/db', { Protocol: 'tcp' });
+  const audit = { SourceName: 'audit', DestinationName: 'db', Permissions: [PUBLIC] };
+  mesh.agent.set('connect/access/db', { Intentions: [audit], DefaultAllow: true, Regions: [] });
+  const send = async (): Promise<readonly string[]> => {
+    seen.length = 0;
+    await allOf(openTo(port).end('SELECT 1;\n'));
+    return seen;
+  };
+  await expect.poll(send).toContain('no HTTP');
+  mesh.agent.set('config/service-defaults/db', { Protocol: 'http' });
+  await expect.poll(send).toEqual([]);
+  mesh.agent.set('config/service-defaults/db', { Protocol: 'tcp' });
+  await expect.poll(send).toContain('no HTTP');
+});

@@ -90,8 +90,16 @@ export function firstProtocol(
   named: readonly unknown[],
   ofAll: ServiceDefaults | undefined,
 ): Protocol {
+  return declaredProtocol(named, ofAll) ?? 'tcp';
+}
+
+/** Like {@link firstProtocol}, but undefined unless a known protocol is set. */
+export function declaredProtocol(
+  named: readonly unknown[],
+  ofAll: ServiceDefaults | undefined,
+): Protocol | undefined {
   const first = [...named, ofAll?.Config?.['protocol'], ofAll?.Protocol].find(Boolean);
-  return PROTOCOLS.find((one) => one === textOf(first).trim().toLowerCase()) ?? 'tcp';
+  return PROTOCOLS.find((one) => one === textOf(first).trim().toLowerCase());
 }
 
 /** The first value that is a number above 0. */

@@ -1,3 +1,4 @@
+import { declaredProtocol, readDefaults } from './config-lookup.js';
 import type { AccessDecision } from './http-permissions.js';
 import { parseIdentity } from './identity.js';
 import type { AccessPlan, AccessRule } from './mesh-plan.js';
@@ -35,6 +36,13 @@ export function planAccess(
     rules: intentions.map((intention) => ruleOf(intention, false)),
     ...{ isAllowedByDefault: false, isExact: false, refusal: undefined },
   };
+}
+
+/** Plans whether the config entries declare that a service speaks plain TCP. */
+export function planIsTcp(source: PlanSource, service: string): boolean | undefined {
+  const [ofService, ofAll] = [readDefaults(source, service), readDefaults(source)];
+  if (!isAnswered(ofService) || !isAnswered(ofAll)) return undefined;
+  return declaredProtocol([ofService.value?.Protocol], ofAll.value) === 'tcp';
 }
 
 /** The plan that admits nobody. */

@@ -1,6 +1,6 @@
 import type { AccessDecision } from '../core/http-permissions.js';
 import type { AccessPlan } from '../core/mesh-plan.js';
-import { decideAccess, planAccess } from '../core/plan-access.js';
+import { decideAccess, planAccess, planIsTcp } from '../core/plan-access.js';
 import { callAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
 import type { FollowedPlan } from './plan-follower.js';
@@ -22,6 +22,8 @@ export class IntentionAuthorizer {
   readonly #onChange: () => void;
   readonly #allowedBefore = new Set<string>();
   #followed: FollowedPlan | undefined;
+  #followedProtocol: FollowedPlan | undefined;
+  #isTcp = false;
   #plan: AccessPlan | undefined;
   /** The decisions since the rules were last read. */
   #answers = new Map<string, Promise<AccessDecision>>();
@@ -33,8 +35,20 @@ export class IntentionAuthorizer {
     this.#onChange = onChange;
   }
 
-  start(): Promise<void> {
+  /** @param readsProtocol - whether the caller asks {@link hasHttpRules}. */
+  async start(readsProtocol: boolean): Promise<void> {
     const { service, plans } = this.#identity;
+    // The protocol is a plan of its own, so that a new denial never waits for it.
+    if (readsProtocol) {
+      this.#followedProtocol = plans.follow(planIsTcp, {
+        ...{ input: service, failsFast: true },
+        onPlan: (isTcp) => {
+          if (isTcp === this.#isTcp) return;
+          this.#isTcp = isTcp;
+          this.#onChange();
+        },
+      });
+    }
     this.#followed = plans.follow(planAccess, {
       ...{ input: { service }, failsFast: true },
       // An equal plan counts too: the agent may have answered by rules that came and went between.
@@ -44,17 +58,22 @@ export class IntentionAuthorizer {
         this.#onChange();
       },
     });
-    return this.#followed.started;
+    await Promise.all([this.#followed.started, this.#followedProtocol?.started]);
   }
 
-  /** Whether an intention for this very service has `Permissions`, which shows that it speaks HTTP. */
+  /**
+   * Whether an intention for this very service has `Permissions`. That shows that the service speaks
+   * HTTP, unless it is declared as TCP.
+   */
   get hasHttpRules(): boolean {
+    if (this.#isTcp) return false;
     const rules = this.#plan?.rules ?? [];
     return rules.some((rule) => typeof rule.decision !== 'boolean' && !rule.isForAllServices);
   }
 
   stop(): void {
     this.#followed?.stop();
+    this.#followedProtocol?.stop();
   }
 
   /**

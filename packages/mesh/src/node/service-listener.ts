@@ -86,7 +86,7 @@ export class ServiceListener {
 
   /** Resolves with the port when callers can connect. */
   async start(): Promise<number> {
-    await this.#gate.start();
+    await this.#gate.start(this.#options.guard !== undefined);
     const { world, identity, listen } = this.#options;
     const { service } = identity;
     const port = await this.#port.listen(listen);

@@ -21,6 +21,7 @@ import {
 } from './commands.js';
 import { destinationDemands } from './destination-demands.js';
 import { kindNamed } from './kinds.js';
+import { protocolProblem } from './protocol-problem.js';
 import { canonicalContent, entryProblem, kindProblem } from './read-entry.js';
 import { entriesIn, removalProblem, routingProblem } from './routing-problem.js';
 import { type ConfigEntry, configTable, entryKey } from './table.js';
@@ -91,7 +92,7 @@ export const configList: ReadEndpoint<EntryQuery, readonly ConfigEntry[], Filter
   read: (state, { kind }, watch) => listValues(state, configTable, watch, entryKey(kind)),
 };
 
-function refusalOf(problem: string | undefined): CommandFailure | undefined {
+export function refusalOf(problem: string | undefined): CommandFailure | undefined {
   return problem === undefined ? undefined : commandFailure('ENTRY_INVALID', problem);
 }
 
@@ -122,6 +123,7 @@ export const configApply: GlobalWriteEndpoint<EntryChange, boolean> = {
     return (
       entryProblem(written.entry, present) ??
       refusalOf(state && routingProblem(written.entry, entriesIn(state))) ??
+      refusalOf(state && protocolProblem(written.entry, state)) ??
       applyEntry.command(written, facts, state)
     );
   },
@@ -143,6 +145,7 @@ export const configDelete: GlobalWriteEndpoint<EntryRemoval, boolean> = {
   ...removeEntry,
   command: (removal, facts, state) =>
     refusalOf(state && removalProblem(removal.kind, removal.name, entriesIn(state))) ??
+    refusalOf(state && protocolProblem(removal, state)) ??
     removeEntry.command(removal, facts, state),
   global: entryRule(({ kind, name }) => entryKey(kind, name), applyRemoval),
 };

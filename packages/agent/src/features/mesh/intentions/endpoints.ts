@@ -58,6 +58,7 @@ import {
   intentionsOf,
   WILDCARD,
 } from './model.js';
+import { tcpRefusal } from './tcp-refusal.js';
 
 interface TravellingIntention extends Omit<Intention, 'permissions'> {
   readonly permissions: Readonly<Record<string, unknown>>;
@@ -305,7 +306,7 @@ export const intentionApply: GlobalWriteEndpoint<IntentionCommand, boolean> = {
   ),
   request: commandCodec,
   response: outcomeCodec,
-  command: (command) => commandCodec.encode(command),
+  command: (command, _facts, state) => tcpRefusal(command, state) ?? commandCodec.encode(command),
   answer: outcomeOf,
   global: {
     subjects: (command) => [{ type: 'change', key: keyOf(command) }],
@@ -343,7 +344,7 @@ export const intentionEdit: GlobalWriteEndpoint<IntentionEdit, EditOutcome> = {
   request: editCodec,
   response: textCodec as Codec<EditOutcome>,
   // Never logged: outside a federation, `intentionServer` proposes a check-and-set in its place.
-  command: ({ command }) => commandCodec.encode(command),
+  command: ({ command }, facts, state) => intentionApply.command(command, facts, state),
   answer(result) {
     const outcome = outcomeOf(result);
     if (typeof outcome !== 'boolean') return outcome;
