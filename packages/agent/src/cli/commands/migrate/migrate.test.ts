@@ -255,15 +255,15 @@ test('the comparison names each missing or changed object, and refuses to compar
       return answering(host, isConsul ? { '/v1/agent/self': self() } : {}).run(...line.split(' '));
     };
     await run('snapshot import c.snap');
-    // The server adds checks of its own for global data and the imported authority, a while later.
-    await until(async () => (await dc1.ok<unknown[]>('GET health/state/any')).length === 12);
+    // The server adds a check of its own for global data, a while later.
+    await until(async () => (await dc1.ok<unknown[]>('GET health/state/any')).length === 11);
     expect((await run('migrate record c.json')).stderr).toContain('this is Konsul');
     expect(await run('migrate record c.json', true)).toMatchObject({ code: 0, stderr: '' });
     expect(JSON.stringify(files)).not.toContain('00000000c0de');
     expect((await run('migrate verify c.json', true)).stderr).toContain('this is Consul');
     const live = await run('migrate verify -http-addr=konsul -consul-addr=consul', true);
     expect([live.code, live.stdout]).toEqual([0, (await run('migrate verify c.json')).stdout]);
-    expect(live.stdout).toMatch(/node: 5 of 5 equal\nservice: 6 of 6 equal\ncheck: 12 of 12 equal/);
+    expect(live.stdout).toMatch(/node: 5 of 5 equal\nservice: 6 of 6 equal\ncheck: 11 of 11 equal/);
     expect(live.stdout).toMatch(/\nAll \d+ objects of Consul are equal here\.\n$/);
 
     await dc1.ok('PUT kv/app/flags?flags=18446744073709551614', 'x');
