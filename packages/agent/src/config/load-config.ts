@@ -73,7 +73,8 @@ export async function loadConfig(
   const skipped = skippedFiles(sources, host);
   findings.warnings.push(...reads.flatMap(({ read }) => read.warnings), ...skipped);
   const fragments = reads.map(({ read }) => read.fragment);
-  const defaults = sources.isDev === true ? devSettings : defaultSettings;
+  const isClient = fragments.findLast(({ isServer }) => isServer !== undefined)?.isServer === false;
+  const defaults = sources.isDev ? { ...devSettings, isBootstrap: !isClient } : defaultSettings;
   const hasCallers = fragments.some(({ agentless }) => agentless?.callers?.length);
   const settings = mergeFragments(hasCallers ? behindLoadBalancer(defaults) : defaults, fragments);
   const names = await lookUpNames(settings, host);
