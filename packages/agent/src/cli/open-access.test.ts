@@ -17,7 +17,10 @@ beforeAll(async () => {
   await host.run('secure', 'init');
   const authority = await createAuthority('ours');
   const issued = await authority.issue({ dnsName: 'server.dc1.consul' });
+  const nameless = await authority.issue({ dnsName: 'consul.example' });
   const pems = {
+    'nameless.pem': nameless.certificatePem,
+    'nameless-key.pem': nameless.privateKeyPem,
     'ca.pem': authority.pem,
     'cert.pem': issued.certificatePem,
     'key.pem': issued.privateKeyPem,
@@ -159,5 +162,37 @@ describe.each([
     const { code, stderr } = await host.run('validate', 'a.hcl');
     expect(code).toBe(0);
     expect(stderr).toMatch(warning);
+  });
+});
+
+describe('a server with a certificate that its peers would refuse', () => {
+  const own = (cert: string, key: string): string =>
+    `tls { internal_rpc { cert_file = "${cert}" key_file = "${key}" } }`;
+  const NAMELESS = own('nameless.pem', 'nameless-key.pem');
+  const TRUST = 'tls { internal_rpc { ca_file = "ca.pem" } }';
+
+  test.each([
+    [[VERIFIED, NAMELESS], 'lacks the name server.dc1.consul'],
+    [[VERIFIED, 'datacenter = "east" domain = "example."'], 'lacks the name server.east.example'],
+    [[SECURED, NAMELESS, TRUST], 'lacks the name server.dc1.consul'],
+    [[SECURED, own('cert.pem', 'key.pem')], 'no CA of security_file has issued'],
+  ])('is refused: %j', async (texts, words) => {
+    expect(await refusalOf(texts)).toContain(words);
+  });
+
+  test.each([
+    [[VERIFIED, NAMELESS, 'bootstrap_expect = 1']],
+    [[VERIFIED, NAMELESS, 'server = false']],
+    [[VERIFIED, NAMELESS, 'verify_server_hostname = false insecure = true']],
+    [[VERIFIED, 'datacenter = "DC1"']],
+    [[SECURED, own('cert.pem', 'key.pem'), TRUST]],
+  ])('differs from %j, which is valid', async (texts) => {
+    expect(await refusalOf(texts)).toBeUndefined();
+  });
+
+  test('is not advised by the refusal of an open server', async () => {
+    const refusal = await refusalOf([SERVER, CERTIFICATES]);
+    expect(refusal).toMatch(/keep your own certificates.*server\.dc1\.consul/);
+    expect(refusal).toContain('For a running cluster, or a disposable one, set');
   });
 });

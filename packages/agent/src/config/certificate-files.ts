@@ -163,9 +163,18 @@ function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Checks the files with certificates and keys in the same way as the start of an agent. */
-export function checkCertificateFiles(tls: TlsConfig, host: FileHost, findings: Findings): void {
-  const { cert, ca } = checkListenerFiles(tls.internalRpc, host, findings);
+/**
+ * Checks the files with certificates and keys in the same way as the start of an agent.
+ *
+ * @returns the contents of the server port's files.
+ */
+export function checkCertificateFiles(
+  tls: TlsConfig,
+  host: FileHost,
+  findings: Findings,
+): ListenerPem {
+  const pem = checkListenerFiles(tls.internalRpc, host, findings);
+  const { cert, ca } = pem;
   if (cert !== undefined && ca !== undefined && !isIssued(cert, ca)) {
     const problem =
       'no CA in ca_file has issued the certificate; agents that trust only these CAs refuse it';
@@ -174,6 +183,7 @@ export function checkCertificateFiles(tls: TlsConfig, host: FileHost, findings: 
   // For HTTPS, do not check that `ca_file` has issued the certificate. The authority that callers
   // trust may differ from the one that issues the callers' own certificates.
   checkListenerFiles(tls.https, host, findings);
+  return pem;
 }
 
 function checkListenerFiles(
@@ -192,7 +202,7 @@ function checkListenerFiles(
 }
 
 /** Whether any certificate in `cert` was issued by one of the authorities in `ca`. */
-function isIssued(cert: string, ca: string): boolean {
+export function isIssued(cert: string, ca: string): boolean {
   try {
     const [own, issuers] = [cert, ca].map((text) =>
       readPem(Buffer.from(text)).certificates.map((pem) => new X509Certificate(pem)),

@@ -2,6 +2,7 @@ import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from './agent-config.js';
 import type { Findings } from './findings.js';
 import type { ConfigInputs } from './load-config.js';
+import { serverNameOf } from './server-certificate.js';
 
 /** Acts like `insecure = true`. Consul refuses that key, but ignores the variable. */
 const INSECURE_VARIABLE = 'KONSUL_INSECURE';
@@ -35,7 +36,7 @@ export function checkOpenAccess(
     const lines = [
       `${cause}.`,
       `  For a new cluster, ${whenNew.join('\n  ')}`,
-      `  For a running cluster, ${whenRunning}.`,
+      `  For a running cluster, ${blamed === 'isServer' ? 'or a disposable one, ' : ''}${whenRunning}.`,
       `  Then follow ${LATER_STEPS[blamed]}.`,
     ];
     findings.problem(blamed, key, lines.join('\n'));
@@ -86,7 +87,10 @@ function openServerPort(config: AgentConfig, { host }: ConfigInputs): OpenAccess
   if (gap === undefined) return undefined;
   const usual = [INIT_INTRODUCTION, ...initSteps(config)];
   const own = config.tls.internalRpc.certFile
-    ? [...usual, `To keep your own certificates instead, ${gap.fix}.`]
+    ? [
+        ...usual,
+        `Remove your ca_file, cert_file and key_file, which would override that file.\n  To keep your own certificates instead, ${gap.fix}. The certificate of each server needs the name ${serverNameOf(config)}.`,
+      ]
     : usual;
   return {
     blamed: 'isServer',

@@ -2,9 +2,7 @@ import ipaddr from 'ipaddr.js';
 import type { ConnectSettings } from './access-settings.js';
 import type { NameLookups } from './advertised-names.js';
 import type { AgentConfig } from './agent-config.js';
-import { withoutFetchedCertificate } from './auto-encrypt.js';
 import { backupServices } from './backup-service.js';
-import { checkCertificateFiles } from './certificate-files.js';
 import type { ConfigHost } from './config-host.js';
 import { crossCheck } from './cross-checks.js';
 import { defaultSettings } from './defaults.js';
@@ -14,6 +12,7 @@ import { type ResolvedAddresses, resolveAddresses } from './resolve-addresses.js
 import { resolveTls } from './resolve-tls.js';
 import { checkPlace } from './security-file.js';
 import type { SecurityFile } from './security-file-fields.js';
+import { checkSuppliedCertificates } from './server-certificate.js';
 import type { PerformanceSettings } from './server-settings.js';
 import type { AgentSettings } from './settings.js';
 import { resolveGateways } from './wan-gateway.js';
@@ -46,18 +45,13 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
   const addresses = resolveAddresses({ settings, host, names, findings });
   checkGossipNetworks(settings, addresses, findings);
   const tls = resolveTls(settings, findings);
-  // Do not check the certificate files if there is a security file: the certificates are then
-  // issued only when the agent starts.
-  if (settings.securityFile === undefined) {
-    checkCertificateFiles(withoutFetchedCertificate(tls, settings), host, findings);
-  }
   for (const { host: address } of settings.securityFile ? [] : (addresses.listeners.grpc ?? [])) {
     if (ipaddr.process(address).range() === 'loopback') continue;
     const text = `sends the private keys of sidecars without TLS at ${address}; use ports.grpc_tls, or set addresses.grpc to 127.0.0.1`;
     findings.warning('ports', 'ports.grpc', text);
   }
   const isLoneServer = settings.isBootstrap || settings.bootstrapExpect === 1;
-  return {
+  const config: AgentConfig = {
     ...settings,
     ...addresses,
     taggedAddresses: withGivenAddresses(addresses, settings, findings),
@@ -80,6 +74,8 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
     settings,
     warnings: findings.warnings,
   };
+  checkSuppliedCertificates(config, host, findings);
+  return config;
 }
 
 /** Adds `tagged_addresses` to the advertised ones, which take precedence, as in Consul. */
