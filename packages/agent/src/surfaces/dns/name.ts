@@ -115,22 +115,26 @@ function parseBranch(labels: readonly string[]): DnsLookup {
   // Remove leading labels with an underscore, which only SRV names have. SRV names may omit the
   // word `service`, and a resolver that looks up `_web._tcp` may first ask for `_tcp` alone.
   const place = labels.filter((label, at) => at > 1 || !label.startsWith('_'));
-  if (place.length === 1 && place[0] === 'dc') return { type: 'branch', datacenter: undefined };
-  const parsed = parseLocality(place);
-  return parsed === undefined ? { type: 'unknown' } : { type: 'branch', ...parsed };
+  const isWordAlone = place.length % 2 === 1 && (place[0] === 'dc' || place[0] === 'port');
+  const parsed = parseLocality(isWordAlone ? place.slice(1) : place);
+  return parsed ? { type: 'branch', datacenter: parsed.datacenter } : { type: 'unknown' };
 }
 
 function parseKind(kind: string, parts: readonly string[], locality: readonly string[]): DnsLookup {
   const place = parseLocality(locality);
   if (place === undefined) return { type: 'unknown' };
-  const { datacenter } = place;
+  const { datacenter, port } = place;
+  if (port !== undefined && kind !== 'service') return { type: 'unknown' };
   const isTagAlone = kind === 'service' && parts.length === 1 && parts[0]?.startsWith('_') === true;
   if (parts.length === 0 || isTagAlone) return { type: 'branch', datacenter };
   switch (kind) {
     case 'node':
       return { type: 'node', node: parts.join('.'), datacenter };
-    case 'service':
-      return parseService(parts, datacenter);
+    case 'service': {
+      const lookup = parseService(parts, datacenter);
+      if (port === undefined) return lookup;
+      return lookup.port === undefined ? { ...lookup, port } : { type: 'unknown' };
+    }
     case 'query':
       return parseQuery(parts, datacenter);
     case 'addr':
@@ -149,18 +153,26 @@ function parseKind(kind: string, parts: readonly string[], locality: readonly st
 }
 
 /**
- * Reads the datacenter in a name: nothing, `<dc>`, or `<dc>.dc`. Returns undefined for any other
- * form, including Consul's longer forms with peers.
+ * Reads the end of a name: nothing, `<dc>`, or `<dc>.dc` and `<name>.port` in any order. Returns
+ * undefined for any other form, including Consul's forms with peers.
  */
 function parseLocality(
   labels: readonly string[],
-): { readonly datacenter: string | undefined } | undefined {
-  const [datacenter, word] = labels;
-  if (labels.length < 2) return { datacenter };
-  return labels.length === 2 && word === 'dc' ? { datacenter } : undefined;
+): { readonly datacenter: string | undefined; readonly port?: string | undefined } | undefined {
+  if (labels.length < 2) return { datacenter: labels[0] };
+  const given: { dc?: string; port?: string } = {};
+  for (let at = 0; at < labels.length; at += 2) {
+    const [value = '', word] = labels.slice(at, at + 2);
+    if ((word !== 'dc' && word !== 'port') || word in given) return undefined;
+    given[word] = value;
+  }
+  return { datacenter: given.dc, port: given.port };
 }
 
-function parseService(parts: readonly string[], datacenter: string | undefined): DnsLookup {
+function parseService(
+  parts: readonly string[],
+  datacenter: string | undefined,
+): Extract<DnsLookup, { type: 'service' }> {
   const [first = '', second = ''] = parts;
   if (parts.length === 2 && first.startsWith('_') && second.startsWith('_')) {
     const tag = second.slice(1);
