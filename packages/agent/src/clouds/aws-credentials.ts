@@ -22,6 +22,15 @@ type Found = readonly (string | undefined)[];
 
 const INSTANCE_METADATA = 'http://169.254.169.254';
 const CONTAINER_METADATA = 'http://169.254.170.2';
+/** The partitions of AWS that have a domain of their own, by the beginning of their regions' names. */
+const DOMAINS = [
+  ['cn-', 'amazonaws.com.cn'],
+  ['eusc-', 'amazonaws.eu'],
+  ['us-iso-', 'c2s.ic.gov'],
+  ['us-isob-', 'sc2s.sgov.gov'],
+  ['us-isof-', 'csp.hci.ic.gov'],
+  ['eu-isoe-', 'cloud.adc-e.uk'],
+] as const;
 const UNSUPPORTED_LOGINS = 'single sign-on and credential_process are not supported';
 
 /**
@@ -30,9 +39,8 @@ const UNSUPPORTED_LOGINS = 'single sign-on and credential_process are not suppor
  */
 export function awsEndpoint({ env }: CloudClient, service: string, region: string): string {
   const given = env[`AWS_ENDPOINT_URL_${service.toUpperCase()}`] || env['AWS_ENDPOINT_URL'];
-  return baseUrl(
-    given || `${service}.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`,
-  );
+  const [, domain = 'amazonaws.com'] = DOMAINS.find(([start]) => region.startsWith(start)) ?? [];
+  return baseUrl(given || `${service}.${region}.${domain}`);
 }
 
 /**
