@@ -26,7 +26,10 @@ import { CONSUL_VERSION, VERSION } from '../version.js';
 import { type SidecarPorts, withSidecar } from './sidecar.js';
 
 /** The settings that define services and checks. */
-export type ConfiguredDefinitions = Pick<AgentConfig, 'services' | 'checks' | 'acl'> & {
+export type ConfiguredDefinitions = Pick<
+  AgentConfig,
+  'services' | 'checks' | 'acl' | 'advertiseAddress'
+> & {
   readonly ports: SidecarPorts;
 };
 
@@ -63,7 +66,10 @@ export function configuredServices(config: ConfiguredDefinitions): ServiceRegist
       ...(connect?.sidecar === undefined ? {} : { sidecar: sidecarOf(connect.sidecar) }),
     };
     // A range that is too small must not stop the agent's start. `checkDefinitions` warns of it.
-    const both = withSidecar(registration, placed, config.ports, defaultsOf(portFields));
+    const both = withSidecar(registration, placed, {
+      nodeAddress: config.advertiseAddress,
+      ranges: [config.ports, defaultsOf(portFields)],
+    });
     for (const one of both) placed.set(one.service.id, one.service);
     return both;
   });

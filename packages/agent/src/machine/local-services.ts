@@ -196,8 +196,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   async registerService(registration: ServiceRegistration): Promise<void> {
-    const { ports } = this.#options.config;
-    const wanted = withSidecar(registration, this.services(), ports);
+    const { ports, advertiseAddress: nodeAddress } = this.#options.config;
+    const wanted = withSidecar(registration, this.services(), { nodeAddress, ranges: [ports] });
     // Check all registrations before adding the first one, so that an invalid one does not leave a
     // half-finished change.
     const records = wanted.map((one) => this.#maker.ofService(one, 'api'));

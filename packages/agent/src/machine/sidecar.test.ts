@@ -3,7 +3,8 @@ import { serviceWith } from '../../test/support/definitions.js';
 import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
 import { sidecarIdsOf, withSidecar } from './sidecar.js';
 
-const PORTS = { sidecarMinPort: 21_000, sidecarMaxPort: 21_255 };
+const RANGE = { sidecarMinPort: 21_000, sidecarMaxPort: 21_255 };
+const DEFAULTS = { nodeAddress: '10.0.0.1', ranges: [RANGE] };
 const web = serviceWith({ id: 'web-1', service: 'web', port: 80, tags: ['v1'], meta: { a: 'b' } });
 const empty = serviceWith({ id: '', service: '', port: 0 });
 
@@ -14,7 +15,7 @@ function registration(parts: Partial<ServiceRegistration> = {}): ServiceRegistra
 
 describe('the sidecar proxy of a service', () => {
   it('gets its settings from the service', () => {
-    const [own, proxy] = withSidecar(registration(), new Map(), PORTS);
+    const [own, proxy] = withSidecar(registration(), new Map(), DEFAULTS);
     expect(own).toEqual({ service: web, checks: [], token: 't', replaceExistingChecks: false });
     expect(proxy).toEqual({
       token: 't',
@@ -40,12 +41,23 @@ describe('the sidecar proxy of a service', () => {
     });
   });
 
+  it.each([
+    ['fd00::1', '', '::1'],
+    ['fd00::1', 'fd00::2', '::1'],
+    ['fd00::1', '10.0.0.2', '127.0.0.1'],
+    ['10.0.0.1', 'fd00::2', '127.0.0.1'],
+  ])('on the node %s forwards to a service at "%s" by %s', (nodeAddress, address, loopback) => {
+    const given = registration({ service: { ...web, address } });
+    const [, proxy] = withSidecar(given, new Map(), { ...DEFAULTS, nodeAddress });
+    expect(proxy?.service.proxy?.settings).toContain(`"LocalServiceAddress":"${loopback}"`);
+  });
+
   it('keeps its port, or gets the lowest free port', () => {
     const portOf = (services: readonly [string, number][]): number | undefined =>
       withSidecar(
         registration(),
         new Map(services.map(([id, port]) => [id, serviceWith({ id, service: id, port })])),
-        PORTS,
+        DEFAULTS,
       )[1]?.service.port;
     expect(
       portOf([
@@ -73,7 +85,7 @@ describe('the sidecar proxy of a service', () => {
     const both = withSidecar(
       registration({ sidecar: { service: given, checks, token: 's' } }),
       new Map(),
-      PORTS,
+      DEFAULTS,
     );
     expect(both[1]).toMatchObject({
       token: 's',
@@ -88,7 +100,11 @@ describe('the sidecar proxy of a service', () => {
 
   it('has the weights of the service', () => {
     const weights = { passing: 9, warning: 2 };
-    const [, proxy] = withSidecar(registration({ service: { ...web, weights } }), new Map(), PORTS);
+    const [, proxy] = withSidecar(
+      registration({ service: { ...web, weights } }),
+      new Map(),
+      DEFAULTS,
+    );
     expect(proxy?.service.weights).toEqual(weights);
   });
 
@@ -105,11 +121,13 @@ describe('the sidecar proxy of a service', () => {
       settings: JSON.stringify(settings),
     };
     const sidecar = { service: { ...empty, address, proxy }, checks: [], token: '' };
-    expect(withSidecar(registration({ sidecar }), new Map(), PORTS)[1]?.checks[0]?.tcp).toBe(tcp);
+    expect(withSidecar(registration({ sidecar }), new Map(), DEFAULTS)[1]?.checks[0]?.tcp).toBe(
+      tcp,
+    );
   });
 
   it('is removed with the service, unless it belongs to another one', () => {
-    const [, proxy] = withSidecar(registration(), new Map(), PORTS);
+    const [, proxy] = withSidecar(registration(), new Map(), DEFAULTS);
     if (proxy === undefined) throw new Error('there is a proxy');
     const services = new Map([[proxy.service.id, proxy.service]]);
     expect(sidecarIdsOf('web-1', services)).toEqual(['web-1-sidecar-proxy']);

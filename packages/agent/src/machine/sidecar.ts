@@ -1,3 +1,4 @@
+import { isIPv4, isIPv6 } from 'node:net';
 import { listenPlaceOf, placeText } from '@konsul/mesh/core/internal';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { PortSettings } from '../config/network-settings.js';
@@ -14,6 +15,13 @@ export const SIDECAR_LISTENING = 'Connect Sidecar Listening';
 /** The range of the ports for sidecar proxies that name none. */
 export type SidecarPorts = Pick<PortSettings, 'sidecarMinPort' | 'sidecarMaxPort'>;
 
+/** The settings of the agent from which those of a sidecar proxy are derived. */
+export interface SidecarDefaults {
+  readonly nodeAddress: string;
+  /** The first range with a free port gives the port of a proxy that names none. */
+  readonly ranges: readonly SidecarPorts[];
+}
+
 type Services = ReadonlyMap<string, ServiceDefinition>;
 
 /**
@@ -21,19 +29,19 @@ type Services = ReadonlyMap<string, ServiceDefinition>;
  * Missing settings of the proxy are derived from the service.
  *
  * Source: Consul's defaults for sidecar services.
- *
- * @param ranges - the first one with a free port gives the port of a proxy that names none.
  */
 export function withSidecar(
   registration: ServiceRegistration,
   services: Services,
-  ...ranges: readonly SidecarPorts[]
+  { nodeAddress, ranges }: SidecarDefaults,
 ): readonly ServiceRegistration[] {
   const { sidecar: given, ...own } = registration;
   if (given === undefined) return [own];
   const portFor = (id: string): number =>
     ranges.reduce((port, range) => port || freePort(id, services, range), 0);
-  const service = definitionOf(own.service, given.service, portFor);
+  // A service with an IPv4 address of its own listens on IPv4, also on a node that has IPv6.
+  const loopback = isIPv6(nodeAddress) && !isIPv4(own.service.address) ? '::1' : '127.0.0.1';
+  const service = definitionOf(own.service, given.service, { portFor, loopback });
   return [
     own,
     {
@@ -78,7 +86,7 @@ export function sidecarIdsOf(id: string, services: Services): readonly string[] 
 function definitionOf(
   parent: ServiceDefinition,
   given: ServiceDefinition,
-  portFor: (id: string) => number,
+  { portFor, loopback }: { readonly portFor: (id: string) => number; readonly loopback: string },
 ): ServiceDefinition {
   const parentId = parent.id || parent.service;
   const id = sidecarIdOf(parentId);
@@ -94,7 +102,7 @@ function definitionOf(
     // Callers choose among the proxies, so these must have the weights of their instances.
     weights:
       given.weights.passing === 1 && given.weights.warning === 1 ? parent.weights : given.weights,
-    proxy: proxyOf({ ...parent, id: parentId }, given.proxy),
+    proxy: proxyOf({ ...parent, id: parentId }, given.proxy, loopback),
   };
 }
 
@@ -119,11 +127,15 @@ function isInRange(
   return min > 0 && port >= min && port <= max;
 }
 
-function proxyOf(parent: ServiceDefinition, given: ServiceProxy | undefined): ServiceProxy {
+function proxyOf(
+  parent: ServiceDefinition,
+  given: ServiceProxy | undefined,
+  loopback: string,
+): ServiceProxy {
   const settings = proxySettings(given);
   const place =
     parent.socketPath === ''
-      ? { LocalServiceAddress: '127.0.0.1', LocalServicePort: parent.port }
+      ? { LocalServiceAddress: loopback, LocalServicePort: parent.port }
       : { LocalServiceSocketPath: parent.socketPath };
   const isPlaced = 'LocalServiceSocketPath' in settings;
   return {

@@ -97,7 +97,7 @@ export const proxyKeys: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocume
   local_service_address: [
     'LocalServiceAddress',
     text(),
-    'Where the proxy reaches the local service.',
+    'Where the proxy reaches the local service. Default: `127.0.0.1`; for a sidecar on an agent that advertises IPv6, `::1` unless its service has an IPv4 address.',
   ],
   local_service_port: ['LocalServicePort', port(), 'Where the proxy reaches the local service.'],
   local_service_socket_path: [
