@@ -185,7 +185,10 @@ export const ignored: JsonReader<undefined> = { zero: undefined, read: () => und
 /** Like {@link ignored}, for a field whose sender may expect an effect, and is told that it has none. */
 export const unused: JsonReader<undefined> = {
   zero: undefined,
-  read: (_, field, unknown) => void unknown?.add(field),
+  read(value, field, unknown) {
+    if (!isEmpty(value)) unknown?.add(field);
+    return undefined;
+  },
 };
 
 /**
@@ -221,11 +224,17 @@ function depthOf(value: unknown, levelMax: number): number {
 export const unsupported: JsonReader<undefined> = {
   zero: undefined,
   read(value, field) {
-    const isEmpty = typeof value === 'object' ? Object.keys(value ?? {}).length === 0 : !value;
-    if (!isEmpty) throw decodeError(`${field} is not supported`);
+    if (!isEmpty(value)) throw decodeError(`${field} is not supported`);
     return undefined;
   },
 };
+
+/** Go's clients send an unset structure as an object whose fields are all empty. */
+function isEmpty(value: unknown, depth = 0): boolean {
+  if (Array.isArray(value)) return value.length === 0;
+  if (typeof value !== 'object' || value === null) return !value;
+  return depth < DEPTH_MAX && Object.values(value).every((inner) => isEmpty(inner, depth + 1));
+}
 
 /** A namespace or partition. Only the default one exists. */
 export const onlyDefault: JsonReader<undefined> = {

@@ -11,6 +11,7 @@ import {
   type ReadersOf,
   record,
   text,
+  unused,
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
 import {
@@ -125,6 +126,9 @@ const timeMs: JsonReader<number> = {
 
 const tokenReaders = {
   ID: ignored,
+  Name: unused,
+  IDPLogoutURL: ignored,
+  AuthMethodNamespace: onlyDefault,
   ...plainReaders(tokenFields),
   Roles: list(link),
   ...grantFields,

@@ -11,6 +11,7 @@ import {
   record,
   text,
   unsupported,
+  unused,
 } from '../../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
 import type { LoginRequest } from './endpoints.js';
@@ -32,7 +33,7 @@ export const authMethodBody: JsonReader<AuthMethodDefinition> = converted(
     TokenLocality: text,
     Config: anything,
     NamespaceRules: unsupported,
-    TokenNameFormat: unsupported,
+    TokenNameFormat: unused,
     ...answered,
     ...place,
   } satisfies ReadersOf<api.AclAuthMethodDefinition>),

@@ -6,6 +6,7 @@ import {
   mapOf,
   record,
   text,
+  unsupported,
 } from '../../../../kit/http/json-decode.js';
 import { caProblem, urlProblem } from './config-checks.js';
 
@@ -80,6 +81,17 @@ const fields = record({
   ExpirationLeeway: durationMs,
   NotBeforeLeeway: durationMs,
   ClockSkewLeeway: durationMs,
+  // Consul's Go client sends the fields of the type `oidc` with every method, but empty.
+  OIDCClientID: unsupported,
+  OIDCClientSecret: unsupported,
+  OIDCClientAssertion: unsupported,
+  OIDCClientUsePKCE: unsupported,
+  OIDCScopes: unsupported,
+  OIDCACRValues: unsupported,
+  OIDCPostLogoutRedirectURIs: unsupported,
+  OIDCLogoutURL: unsupported,
+  AllowedRedirectURIs: unsupported,
+  VerboseOIDCLogging: unsupported,
 });
 type JwtFields = (typeof fields)['zero'];
 
