@@ -1,8 +1,9 @@
-import { silentLogger } from '@konsul/runtime';
+import { systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test } from 'vitest';
 import { agentPorts, portsBlock } from '../../../../test/support/free-port.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { startAgent } from '../../src/index.js';
+import { createAgentLogger } from '../../src/telemetry/agent-logger.js';
 import { start, stopAgentsAfterEach } from './agents.js';
 
 stopAgentsAfterEach();
@@ -13,7 +14,8 @@ test('-dev with server = false starts a client without a data directory', async 
   const own = `server = false node_name = "client" retry_join = ["${server.at('serf_lan')}"]`;
   const config = await loadConfig({ isDev: true, hcl: [portsBlock(ports), own] });
   expect(config).toMatchObject({ isServer: false, isBootstrap: false, dataDirectory: undefined });
-  const client = await startAgent(config, { logger: silentLogger });
+  const logger = createAgentLogger({ clock: systemClock, level: 'error', isJson: false, write() {} });
+  const client = await startAgent(config, { logger });
   onTestFinished(() => client.stop());
   const write = { method: 'PUT', body: 'hello' };
   await expect

@@ -17,7 +17,7 @@ test.each<[Record<string, string>, string]>([
   const taggedAddresses = Object.fromEntries(
     Object.entries(tags).map(([tag, address]) => [tag, { address, port: 0 }]),
   );
-  const service = serviceWith({ address: PRIVATE, port: 80, taggedAddresses });
+  const service = serviceWith({ service: 'web', address: PRIVATE, port: 80, taggedAddresses });
   const node = { address: PRIVATE, taggedAddresses: tags };
   expect(serviceAddress(service, { isTranslated: true })).toEqual({ address: expected, port: 80 });
   expect(nodeAddress(node, { isTranslated: true })).toBe(expected);
@@ -26,6 +26,6 @@ test.each<[Record<string, string>, string]>([
 
 test('a WAN address comes with its own port', () => {
   const taggedAddresses = { wan_ipv4: { address: PUBLIC, port: 8080 } };
-  const service = serviceWith({ address: PRIVATE, port: 80, taggedAddresses });
+  const service = serviceWith({ service: 'web', address: PRIVATE, port: 80, taggedAddresses });
   expect(serviceAddress(service, { isTranslated: true })).toEqual(taggedAddresses.wan_ipv4);
 });

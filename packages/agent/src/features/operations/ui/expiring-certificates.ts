@@ -1,5 +1,5 @@
 import type * as api from '@konsul/client/api';
-import { certificatesNamedBy } from '../../mesh/authority/server/certificate-conditions.js';
+import { certificatesNamedBy } from '../../mesh/authority/expiry-conditions.js';
 import type { NodeCondition } from '../conditions/endpoints.js';
 
 /** The certificates that agents report as expired or expiring, each with the nodes that use it. */

@@ -1,9 +1,8 @@
-import type { Condition } from '../../../../telemetry/condition-kinds.js';
 import type { Conditions, Failure } from '../../../../telemetry/conditions.js';
+import { EXPIRING_KINDS } from '../expiry-conditions.js';
 import type { ServedLeaf } from '../leaves/served-leaves.js';
 import { NOTICE_RATIO, type UsedCertificate } from './certificates-in-use.js';
 
-const KINDS = ['cert-file', 'authority', 'service-root'] as const;
 const DAY_MS = 86_400_000;
 /** All agents report their shared authority, so its end does not count as near for years. */
 const AUTHORITY_NOTICE_MS_MAX = 30 * DAY_MS;
@@ -20,7 +19,7 @@ export function raiseCertificateConditions(
   nowMs: number,
 ): void {
   const { certificates, leaves } = used;
-  for (const kind of KINDS) {
+  for (const kind of EXPIRING_KINDS) {
     const near = certificates.filter(
       (one) => one.kind === kind && one.notAfterMs - nowMs < noticeMsOf(one),
     );
@@ -56,16 +55,4 @@ function failuresOf(certificates: readonly UsedCertificate[]): readonly Failure[
     [name, subject ?? [], 'is valid until', new Date(notAfterMs).toISOString()].flat().join(' '),
   );
   return lines.length === 0 ? [] : [{ evidence: lines.join('; ') }];
-}
-
-/** The certificates whose end a condition reports; none for a condition of another kind. */
-export function certificatesNamedBy({
-  name,
-  evidence,
-}: Condition): readonly { readonly name: string; readonly expires: string }[] {
-  if (!KINDS.some((kind) => name.startsWith(`${kind}-expir`))) return [];
-  return Array.from(
-    evidence.matchAll(/(?:^|; )(.+?) is valid until (\S+Z)/g),
-    ([, name = '', expires = '']) => ({ name, expires }),
-  );
 }

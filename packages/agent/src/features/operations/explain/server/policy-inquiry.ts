@@ -13,9 +13,11 @@ const notesByPolicy = new WeakMap<AclPolicy, readonly SentCause[]>();
 /** Names the policies that set a key twice, if the caller may read policies. */
 export function policyNotes(state: State, may: AclPermissions): readonly SentCause[] {
   if (!may({ resource: 'acl', name: '', access: 'read' })) return [];
-  return Array.from(treeOf(state, policyTable).entries()).flatMap(({ value }) =>
-    notesByPolicy.getOrInsertComputed(value, notesOf),
-  );
+  return Array.from(treeOf(state, policyTable).entries()).flatMap(({ value: policy }) => {
+    const notes = notesByPolicy.get(policy) ?? notesOf(policy);
+    notesByPolicy.set(policy, notes);
+    return notes;
+  });
 }
 
 function notesOf({ name, rules }: AclPolicy): readonly SentCause[] {
