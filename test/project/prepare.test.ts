@@ -54,8 +54,8 @@ test('the installed command refuses an older Node, too', () => {
   });
 });
 
-test('the checked version is the one that the package declares', () => {
-  expect(JSON.parse(readText('package.json')).engines.node).toBe('>=26');
+test('the checked major version is the one that the package declares', () => {
+  expect(JSON.parse(readText('package.json')).engines.node).toBe('>=26.9');
 });
 
 test("an installation is repeated only if it lacks the bundler's native part", () => {

@@ -1,6 +1,7 @@
 /**
  * Returns the free memory of the C library to the system. glibc keeps all of it that lies between
- * blocks in use, which after a load is more than a small agent's heap.
+ * blocks in use, which after a load is more than a small agent's heap. `node:ffi` needs no flag since
+ * Node 26.9, which is why the package's `engines` names that release.
  */
 export function releaseFreeMemory(): void {
   const { emitWarning } = process;
