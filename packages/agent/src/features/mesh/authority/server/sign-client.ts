@@ -58,11 +58,11 @@ export function clientSubjectOf(
 
 /**
  * Whether a DNS name may belong to a server: `server.dc1.consul`, `node.server.dc1.consul`, or a
- * wildcard that covers one of them.
+ * wildcard that covers one of them. Node also matches a part of a label, as in `s*.dc1.consul`.
  */
 function isServerName(name: string, domain: string): boolean {
   const lower = name.toLowerCase().replace(/\.$/, '');
   if (!lower.endsWith(`.${domain}`)) return false;
   const labels = lower.slice(0, -domain.length - 1).split('.');
-  return labels.includes('*') || labels.at(-2) === 'server';
+  return lower.includes('*') || labels.at(-2) === 'server';
 }
