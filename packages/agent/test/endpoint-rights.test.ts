@@ -294,6 +294,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Internal.Explain': operatorRead,
   'Internal.ExplainRelay': operatorRead,
   'Internal.FailedNodes': less('node:read')(),
+  // Its answer is filtered by the permissions to read each node and service.
+  'Internal.LostServers': anybody,
   'Internal.NodeDump': instances(),
   'Keyring.Operate': refused('keyring:write')({ operation: 'use' }),
   'KVS.Apply': refused('key:write')(key),

@@ -68,6 +68,20 @@ test('with ACLs, new servers that have started too early need a restart', async 
   });
 });
 
+test('a crashed server that autopilot has removed is forgotten', () =>
+  inFederation(
+    { datacenters: ['dc1'], serverCount: 4, config: () => 'autopilot { min_quorum = 3 }' },
+    async (scenario) => {
+      await scenario.federation.sleep(15_000);
+      scenario.federation.world.crash('dc1-server4');
+      await scenario.federation.sleep(60_000);
+      const at = 'dc1-server1';
+      const command = 'konsul force-leave -prune NODE';
+      const steps = [{ command, at, values: { NODE: 'dc1-server4' } }];
+      await cure(scenario, { cause: 'server-lost', at, name: 'dc1', steps });
+    },
+  ));
+
 describe('servers with fixed node ids that lose their disks', () => {
   const SERVERS = ['dc1-server1', 'dc1-server2', 'dc1-server3'];
 

@@ -170,6 +170,8 @@ export interface UiChange {
   readonly Detail: string;
   /** Only with `of-service`: the change of global data just before a passing check failed. */
   readonly JustBefore?: UiChange | null;
+  /** The revision that a change of global data has made. Missing if no history has recorded it. */
+  readonly Revision?: number;
 }
 
 /** A check of a node, or of the instances of one service, that is critical or has a warning. */
@@ -213,6 +215,18 @@ export interface UiMembers {
   }[];
 }
 
+/** A server that has failed without leaving, and was removed from the Raft group. */
+export interface UiLostServer {
+  /** The name of the server's node. */
+  readonly Name: string;
+  /** When gossip reported the failure. */
+  readonly FailedAt: Timestamp;
+  /** The services that ran on it, and have no instance in the catalog. */
+  readonly Services: readonly string[];
+  /** Whether another server has joined the Raft group in its place. */
+  readonly Replaced: boolean;
+}
+
 /** A certificate that has expired or expires soon. */
 export interface UiCertificate {
   /** The setting that names the certificate, or its purpose, and its subject. */
@@ -233,6 +247,8 @@ export interface UiNow extends UiServers {
   readonly Version: string;
   /** Services whose verdict is critical; at most 50. */
   readonly DownServices: readonly string[];
+  /** A replaced server is listed only while one of its services has no instance. */
+  readonly LostServers?: readonly UiLostServer[];
   /** Null for another datacenter than the agent's. */
   readonly Members: (UiPart & { readonly Value: UiMembers | null }) | null;
   /** The checks that fail, in groups. */

@@ -1,5 +1,6 @@
 import { type BrokenLink, describeLinks, type ServerReport } from '../autopilot/endpoints.js';
 import { type Cause, causeTable, causeText } from './causes.js';
+import { type LostServer, lostServerCause } from './lost-servers.js';
 import { countOf, type Verdict, type VerdictStep } from './verdict.js';
 
 type Server = Pick<ServerReport, 'name' | 'address' | 'status' | 'isVoter' | 'isHealthy'> &
@@ -13,6 +14,8 @@ export interface RaftGroup {
   readonly brokenLinks?: readonly BrokenLink[];
   /** Broken links make it lower than the number of healthy voters suggests. */
   readonly failureTolerance?: number;
+  /** The failed servers that autopilot has removed, and so does not report. */
+  readonly lost?: readonly LostServer[];
 }
 
 const RECOVER: VerdictStep = {
@@ -34,7 +37,7 @@ export function datacenterVerdict(hasLeader: boolean | undefined, group?: RaftGr
   }
   const voters = votersOf(group);
   if (!hasLeader) return leaderless(voters);
-  const led = withLeader(voters, standbysOf(group));
+  const led = withLost(withLeader(voters, standbysOf(group)), group?.lost ?? []);
   if (group?.brokenLinks?.length && spareAmong(voters) > 0) return withBrokenLinks(led, group);
   if (led.status !== 'passing' || group === undefined) return led;
   const warned = (reason: string): Verdict => ({
@@ -81,6 +84,7 @@ export function groupCauses(
         evidence: [`its status in the gossip pool is ${status}`],
       }),
     );
+  causes.push(...(group?.lost ?? []).map(lostServerCause));
   if (voters.length > 1 && spareAmong(voters) === 0)
     causes.push({ cause: 'no-spare-server', subject: datacenter, evidence: [quorumText(voters)] });
   if (group?.brokenLinks?.length) {
@@ -151,6 +155,14 @@ function withLeader(voters: readonly Server[], standbys: readonly Server[]): Ver
   const reserve =
     readyCount === 0 ? '' : ` ${countOf(readyCount, 'standby server')} can replace failed voters.`;
   return verdict(isWhole ? 'passing' : 'warning', title, `${detail}${reserve}`, steps);
+}
+
+function withLost(led: Verdict, lost: readonly LostServer[]): Verdict {
+  const missing = lost.filter(({ isReplaced }) => !isReplaced).map(({ name }) => name);
+  if (missing.length === 0) return led;
+  const names = missing.sort().join(', ');
+  const detail = `Autopilot has removed ${names} after a failure. ${led.detail}`;
+  return verdict('warning', led.title, detail, [step(`Start ${names} again.`), ...led.steps]);
 }
 
 function withBrokenLinks(led: Verdict, group: RaftGroup): Verdict {

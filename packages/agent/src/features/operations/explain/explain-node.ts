@@ -4,6 +4,7 @@ import type { Cause } from './causes.js';
 import { checkCauses, isMaintenance } from './check-causes.js';
 import type { Diagnosis } from './explain-datacenter.js';
 import type { LinkFailure } from './findings.js';
+import { type LostServer, lostServerCause } from './lost-servers.js';
 import type { Verdict } from './verdict.js';
 
 /** Everything that a server knows about a node. */
@@ -11,6 +12,8 @@ export interface NodeFindings {
   readonly name: string;
   /** The status in the gossip pool; undefined: the node runs no agent. */
   readonly status: string | undefined;
+  /** For a server that gossip lists as left, although it has failed. */
+  readonly lost?: LostServer | undefined;
   /** For an imported node whose agent has yet to join: the time until the leader removes it. */
   readonly awaitedMs?: number | undefined;
   /** Whether its agent has announced that its disk is full. */
@@ -55,6 +58,10 @@ export function explainNode(findings: NodeFindings): Diagnosis {
   }
   if (isDiskFull) note('disk-full', 'its agent has announced it');
   if (failure !== undefined) note(failure.cause, failure.detail);
+  if (findings.lost !== undefined) {
+    causes.push(lostServerCause(findings.lost));
+    return { isWorking: false, causes, verdict: nodeVerdict(checks, 'down') };
+  }
   if (status === 'left') note('node-left', 'its agent has said so');
   if (status === 'failed') note('node-failed', 'the other members get no answer');
   if (status === undefined && awaitedMs !== undefined) {

@@ -2,6 +2,7 @@ import { shortDuration } from '../../../config/schema/short-duration.js';
 import type { SecondaryChanges } from '../../access/acl/token-changes.js';
 import type { FederationReport, TransferReport } from '../../global/federation/messages.js';
 import type { Cause } from './causes.js';
+import type { Diagnosis } from './explain-datacenter.js';
 
 /** A lag, or a rest of a transfer, up to this length is ordinary. */
 const ORDINARY_SECONDS_MAX = 5;
@@ -50,6 +51,31 @@ export function explainWaitingChanges(waiting: SecondaryChanges): readonly Cause
   const evidence = counts.filter(([, count]) => count > 0).map((parts) => parts.join(': '));
   if (evidence.length === 0) return [];
   return [{ cause: 'permissions-behind', subject: waiting.datacenter, evidence }];
+}
+
+/**
+ * Explains a secondary that the primary does not hear from.
+ *
+ * @param waiting the changes of permissions that wait for it.
+ * @param diagnosis undefined if it was not probed.
+ */
+export function explainSilentSecondary(
+  name: string,
+  waiting: readonly Cause[],
+  diagnosis: Diagnosis | undefined,
+): readonly Cause[] {
+  const faults = diagnosis?.isWorking === false ? diagnosis.causes : [];
+  // The evidence of `no-leader` sums up the faults of single servers.
+  const isLeaderless = faults.some(({ cause }) => cause === 'no-leader');
+  const causes = faults.filter(({ subject }) => !isLeaderless || subject === name);
+  if (waiting.length === 0) return causes;
+  const evidence = ['the primary has no contact with it'];
+  return [
+    ...(causes.length > 0
+      ? causes
+      : [{ cause: 'replication-stopped', subject: name, evidence } as const]),
+    ...waiting.map((one) => ({ ...one, isConsequence: true })),
+  ];
 }
 
 function secondsLeft({ bytesLeft = 0, bytesPerSecond }: TransferReport): number {

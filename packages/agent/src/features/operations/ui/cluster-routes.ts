@@ -5,6 +5,7 @@ import { federationStatus } from '../../global/federation/endpoints.js';
 import { reachList } from '../../links/reach/endpoints.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
 import { autopilotState } from '../autopilot/endpoints.js';
+import { lostServers } from '../explain/lost-servers.js';
 import { statusLeader } from '../operator/endpoints.js';
 import { uiChanges } from './endpoints.js';
 import { nowView } from './now-view.js';
@@ -61,13 +62,14 @@ async function serversAndOpinions(
   request: ApiRequest,
 ): Promise<api.UiServers> {
   const options = partOptions(request, clock);
-  const [opinions, leader, servers] = await Promise.all([
+  const [opinions, leader, servers, lost] = await Promise.all([
     requester.serve(uiOpinions, {}, request.options),
     part(requester.serve(statusLeader, {}, options)),
     part(requester.serve(autopilotState, {}, options)),
+    part(requester.serve(lostServers, {}, options)),
   ]);
   return {
-    Verdict: groupVerdictView(leader, servers),
+    Verdict: groupVerdictView(leader, servers, lost),
     Leader: leader,
     Raft: mapPart(servers, serversView),
     Opinions: opinions.map(opinionView),

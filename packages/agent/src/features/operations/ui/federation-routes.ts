@@ -12,6 +12,7 @@ import { autopilotState } from '../autopilot/endpoints.js';
 import type { ExplainContext } from '../explain/agent/inquiry.js';
 import { spareCountOf } from '../explain/datacenter-verdict.js';
 import { verdictView } from '../explain/explanation.js';
+import { lostServers } from '../explain/lost-servers.js';
 import { statusLeader } from '../operator/endpoints.js';
 import { serviceJudge } from './agent/judge-services.js';
 import { uiServices } from './endpoints.js';
@@ -56,14 +57,15 @@ async function datacenterView(
   { requester }: RouteContext,
   options: RequestOptions & { readonly datacenter: string },
 ): Promise<api.UiDatacenter> {
-  const [leader, group, globalData] = await Promise.all([
+  const [leader, group, lost, globalData] = await Promise.all([
     part(requester.serve(statusLeader, {}, options)),
     part(requester.serve(autopilotState, {}, options)),
+    part(requester.serve(lostServers, {}, options)),
     part(requester.serve(federationStatus, {}, options).then(globalDataView)),
   ]);
   return {
     Datacenter: options.datacenter,
-    Verdict: leader.LeftOut ? leftOutView(leader.Error) : groupVerdictView(leader, group),
+    Verdict: leader.LeftOut ? leftOutView(leader.Error) : groupVerdictView(leader, group, lost),
     VoterCount: group.Value?.servers.filter(({ isVoter }) => isVoter).length ?? null,
     FailureTolerance: leader.Value ? (spareCountOf(group.Value ?? undefined) ?? null) : null,
     GlobalData: globalData,

@@ -178,6 +178,8 @@ export interface Change {
    * table of checks at that time. Together they tell whether a check existed before a change.
    */
   readonly index?: number | undefined;
+  /** The revision that the change has made, if the history of global data has recorded it. */
+  readonly revision?: number | undefined;
 }
 
 /** Codec of a list of {@link Change}. */
@@ -192,5 +194,6 @@ export const changesCodec: Codec<readonly Change[]> = listCodec(
     after: text(7),
     detail: text(8),
     index: maybe(count(9)),
+    revision: maybe(count(10)),
   }),
 );

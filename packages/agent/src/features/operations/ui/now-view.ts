@@ -7,6 +7,7 @@ import { reachList } from '../../links/reach/endpoints.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
 import { autopilotState } from '../autopilot/endpoints.js';
 import { conditionsList } from '../conditions/endpoints.js';
+import { lostServers } from '../explain/lost-servers.js';
 import { statusLeader } from '../operator/endpoints.js';
 import { serviceJudge } from './agent/judge-services.js';
 import { uiCauses, uiChanges, uiServices } from './endpoints.js';
@@ -19,6 +20,7 @@ import {
   changeView,
   globalDataView,
   groupVerdictView,
+  lostServerView,
   opinionView,
   routeView,
   serversView,
@@ -38,10 +40,11 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
   const datacenter = request.datacenter || config.datacenter;
   const judging = serviceJudge(context, request.options);
   const reporting = part(requester.serve(conditionsList, { name: datacenter }, options));
-  const [leader, servers, causes, changes, reached, globalData, rollouts, services, members] =
+  const [leader, servers, lost, causes, changes, reached, globalData, rollouts, services, members] =
     await Promise.all([
       part(requester.serve(statusLeader, {}, options)),
       part(requester.serve(autopilotState, {}, options)),
+      part(requester.serve(lostServers, {}, options)),
       part(requester.read(uiCauses, {}, { ...options, consistency: 'stale' })),
       part(requester.serve(uiChanges, {}, options)),
       part(requester.serve(reachList, {}, options)),
@@ -65,9 +68,10 @@ export async function nowView(context: AgentRouteContext, request: ApiRequest): 
     Datacenter: datacenter,
     Node: config.nodeName,
     Version: local.control.self().version,
-    Verdict: groupVerdictView(leader, servers),
+    Verdict: groupVerdictView(leader, servers, lost),
     Leader: leader,
     Raft: mapPart(servers, serversView),
+    LostServers: lost.Value?.map(lostServerView) ?? [],
     Opinions: opinions?.Value?.map(opinionView) ?? [],
     DownServices: (services.Value?.value ?? [])
       .filter((counted) => judge(counted).verdict.status === 'critical')

@@ -9,6 +9,7 @@ import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
 import { kvTable } from '../../data/kv/table.js';
 import { rolloutTable } from '../../governance/rollouts/table.js';
 import { configTable } from '../../mesh/config-entries/table.js';
+import { withRevision } from './change-revision.js';
 import type { Change } from './messages.js';
 import { outputOf } from './short-instances.js';
 
@@ -96,7 +97,7 @@ export function changesOfEntry(
     for (const key of keys) {
       if (found.length >= countMax) break;
       const change = describe(before, after, key);
-      if (change !== undefined) found.push(...[change].flat());
+      for (const one of [change ?? []].flat()) found.push(withRevision(one, before, after));
     }
   }
   return found;

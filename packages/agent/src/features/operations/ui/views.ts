@@ -10,6 +10,7 @@ import type { Opinion } from '../autopilot/opinion.js';
 import { datacenterVerdict } from '../explain/datacenter-verdict.js';
 import { nodeVerdict } from '../explain/explain-node.js';
 import { verdictView } from '../explain/explanation.js';
+import type { LostServer } from '../explain/lost-servers.js';
 import type { JudgedService } from './counted-services.js';
 import type { FoundKey } from './key-search.js';
 import type { Change, CriticalCause, ShortInstance } from './messages.js';
@@ -150,6 +151,9 @@ export function changeView(change: Change): api.UiChange {
     Before: change.before,
     After: change.after,
     Detail: change.detail,
+    ...(change.revision === undefined
+      ? {}
+      : ({ Revision: change.revision } satisfies Partial<api.UiChange>)),
   };
 }
 
@@ -204,8 +208,22 @@ export function serversView(report: AutopilotReport): api.UiRaft {
   };
 }
 
-/** The verdict on a datacenter, from the address of its leader and autopilot's report. */
-export function groupVerdictView(leader: Part<string>, group: Part<AutopilotReport>): api.Verdict {
+export function lostServerView(server: LostServer): api.UiLostServer {
+  return {
+    Name: server.name,
+    FailedAt: server.failedAt,
+    Services: server.services,
+    Replaced: server.isReplaced,
+  };
+}
+
+/** The verdict on a datacenter, from its leader's address, autopilot's report and the lost servers. */
+export function groupVerdictView(
+  leader: Part<string>,
+  group: Part<AutopilotReport>,
+  lost: Part<readonly LostServer[]>,
+): api.Verdict {
   const hasLeader = leader.Value === null ? undefined : leader.Value !== '';
-  return verdictView(datacenterVerdict(hasLeader, group.Value ?? undefined));
+  const whole = group.Value === null ? undefined : { ...group.Value, lost: lost.Value ?? [] };
+  return verdictView(datacenterVerdict(hasLeader, whole));
 }

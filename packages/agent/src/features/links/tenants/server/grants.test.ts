@@ -28,7 +28,7 @@ const CLOSED: Record<string, string> = {
   GlobalLock: 'Apply Decide',
   Health: 'CheckOutputs ConnectNodes NodeReport',
   Intention: 'Access Apply Check Edit List Match',
-  Internal: 'AnswerChanges EventFire Explain ExplainRelay FailedNodes NodeDump',
+  Internal: 'AnswerChanges EventFire Explain ExplainRelay FailedNodes LostServers NodeDump',
   KVS: 'Changes DeleteUnlocked',
   Keyring: 'Operate',
   Machine:

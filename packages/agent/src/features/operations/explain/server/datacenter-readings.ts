@@ -7,6 +7,7 @@ import { statusCondition } from '../endpoints.js';
 import { type Diagnosis, explainDatacenter } from '../explain-datacenter.js';
 import { withFindings } from '../explanation.js';
 import type { DatacenterFindings, ServerFinding } from '../findings.js';
+import { lostServers } from '../lost-servers.js';
 import { countOf } from '../verdict.js';
 import { linkFailure } from './link-cause.js';
 
@@ -20,17 +21,21 @@ interface GroupReading {
   readonly unchecked?: readonly string[];
 }
 
-/** Requests autopilot's report with the caller's token. */
+/** Requests autopilot's report and the lost servers with the caller's token. */
 export function readGroup(
   { context, requester }: Pick<ServerParts, 'context' | 'requester'>,
   datacenter: string,
   token: string,
 ): Promise<GroupReading> {
   const signal = timeoutSignal(context.clock, GROUP_TIMEOUT_MS);
+  const options = { datacenter, token, signal, isOverview: true };
+  const lost = requester()
+    .serve(lostServers, {}, options)
+    .catch(() => []);
   return requester()
-    .serve(autopilotState, {}, { datacenter, token, signal, isOverview: true })
+    .serve(autopilotState, {}, options)
     .then(
-      (group) => ({ group }),
+      async (group) => ({ group: { ...group, lost: await lost } }),
       (error: unknown) =>
         isLeftOut(error) ? { unchecked: [`the health of its servers (${error.detail})`] } : {},
     );

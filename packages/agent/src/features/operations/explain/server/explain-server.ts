@@ -10,10 +10,12 @@ import { federationServer } from '../../../global/federation/server/federation-s
 import { reachServer } from '../../../links/reach/server/reach-server.js';
 import { explainName, explainRelay, statusCondition } from '../endpoints.js';
 import type { ServerCondition } from '../findings.js';
+import { lostServers } from '../lost-servers.js';
 import { statusMembership } from '../membership.js';
 import type { ConditionRequest } from '../messages.js';
 import { Explainer } from './explainer.js';
 import { answerMembership } from './life-cycle-inquiry.js';
+import { watchLostServers } from './lost-servers.js';
 import { watchNameConflicts } from './name-conflicts.js';
 import { Prober } from './prober.js';
 import { isDiskFull, watchSelf } from './self-watch.js';
@@ -28,6 +30,7 @@ export function explainServer(server: ServerParts): ServerModule {
   const prober = new Prober({ ...server, usesTls: dialsWithTls(server.context.config) });
   const explainer = new Explainer(server, prober);
   const nameConflict = watchNameConflicts(server, prober);
+  const listLost = watchLostServers(server);
   server.members.index(settingsOfMember);
   server.members.index(oldReleaseOf);
   let stopWatching = (): void => undefined;
@@ -53,6 +56,7 @@ export function explainServer(server: ServerParts): ServerModule {
           settings: neighbour === undefined ? settings : valuesForOutsiders(settings),
         };
       }),
+      bind(lostServers, listLost),
       bind(explainName, (request, asker) => explainer.explain(request, asker)),
       bind(explainRelay, (request, asker) => explainer.explainRelay(request, asker)),
     ],

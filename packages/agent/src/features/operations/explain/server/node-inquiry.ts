@@ -19,6 +19,7 @@ import { causesOfServer, type Diagnosis } from '../explain-datacenter.js';
 import { explainNode, nodeVerdict } from '../explain-node.js';
 import { leftServers } from './left-servers.js';
 import { lostAddress } from './link-cause.js';
+import { askLostServers } from './lost-servers.js';
 import type { Prober } from './prober.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 
@@ -54,8 +55,10 @@ export class NodeInquiry {
     );
     const awaited = awaitedNode(state, ownName);
     const machines = this.#server.use(machineServer);
+    const lost = member?.status === 'left' ? await askLostServers(this.#server, asker.token) : [];
     const diagnosis = explainNode({
       name: ownName,
+      lost: lost.find((one) => one.name === ownName),
       isShutOut: member !== undefined && machines.isShutOut(member),
       refusals: machines.refusalsOf(ownName),
       wait: machines.waitFor(ownName),
