@@ -15,6 +15,7 @@ import * as daily from './web-interface/daily-steps.mjs';
 import * as forms from './web-interface/form-steps.mjs';
 import * as instances from './web-interface/instance-steps.mjs';
 import * as keys from './web-interface/key-steps.mjs';
+import * as lost from './web-interface/lost-server-steps.mjs';
 import * as outage from './web-interface/outage-steps.mjs';
 import * as pages from './web-interface/page-steps.mjs';
 import { steerRollouts } from './web-interface/rollout-steps.mjs';
@@ -30,7 +31,10 @@ const closedSteps = [
   forms.savePolicyTogether,
   forms.editDeletedRole,
   forms.editTokenAgainstOther,
+  forms.mergeTokenEdits,
   forms.loseLogin,
+  forms.keepDraftAtLogin,
+  forms.checkHttpRules,
   closed.makeToken,
   closed.writeIntentions,
   closed.createKey,
@@ -45,6 +49,7 @@ const keySteps = [
   keys.enterAtOnce,
   keys.deleteBinaryAndFolder,
   keys.undoGlobalChanges,
+  keys.undoOlderChange,
   keys.meetReadOnlyKeys,
 ];
 
@@ -102,6 +107,7 @@ const tours = {
   services: { create: services.createWithClient, steps: serviceSteps },
   instances: { create: instances.createWithFailover, steps: instanceSteps },
   outages: { create: createCluster, steps: outageSteps },
+  servers: { create: lost.createShrinkable, steps: [lost.loseServer, lost.loseLeader] },
   showcase: { create: createShowcase, steps: [showHealthyFederation] },
 };
 

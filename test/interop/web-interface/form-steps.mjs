@@ -115,3 +115,78 @@ export async function loseLogin(visitor, { servers: [agent] }) {
   await visitor.sees('Login ended');
   await visitor.logIn(ROOT);
 }
+
+/** A token's form takes over a policy and a template that somebody else attaches meanwhile. */
+export async function mergeTokenEdits(visitor, { servers: [agent] }) {
+  const { AccessorID } = await create(agent, 'token', { Description: 'shared' });
+  const path = `/v1/acl/token/${AccessorID}`;
+  await visitor.turnTo(`tokens/${AccessorID}`);
+  await visitor.press('Edit');
+  await visitor.page.getByLabel('shop-team').first().check();
+  const { ID } = await create(agent, 'policy', { Name: 'newer' });
+  const TemplatedPolicies = [{ TemplateName: 'builtin/service', TemplateVariables: { Name: 'db' } }];
+  await agent.put(path, { Description: 'theirs', Policies: [{ ID }], TemplatedPolicies });
+  await visitor.press('Keep my draft');
+  await visitor.page.getByRole('checkbox', { name: 'newer', checked: true }).waitFor();
+  await checkPage(visitor, 'token-merged');
+  await visitor.press('Save');
+  await visitor.page.getByRole('form').waitFor({ state: 'detached' });
+  const saved = await agent.get(path);
+  assert.deepEqual(
+    [saved.Description, saved.Policies.map(({ Name }) => Name).sort(), saved.TemplatedPolicies.length],
+    ['theirs', ['newer', 'shop-team'], 1],
+  );
+  await visitor.sees('Rules of shop-team');
+  await visitor.confirm('Revoke');
+  await visitor.sees('New token');
+  await remove(agent, `policy/${ID}`);
+}
+
+/** A visitor whose token is revoked during an edit logs in again, and saves the edit. */
+export async function keepDraftAtLogin(visitor, { servers: [agent] }) {
+  const body = { Policies: [{ Name: 'global-management' }] };
+  const { AccessorID, SecretID } = await create(agent, 'token', body);
+  await visitor.logIn(SecretID);
+  await visitor.turnTo(`tokens/${AccessorID}`);
+  await visitor.press('Revoke');
+  await visitor.sees('It is the token of your own login');
+  await visitor.press('Cancel');
+  await visitor.turnTo('new-key/draft');
+  await visitor.fill('Value', 'my draft');
+  await remove(agent, `token/${AccessorID}`);
+  await visitor.sees('Your login has ended');
+  await visitor.follow('Log in');
+  await visitor.fill('Token', ROOT);
+  await checkPage(visitor, 'login-dialog');
+  await visitor.press('Log in');
+  await visitor.page.getByText('Your login has ended').waitFor({ state: 'detached' });
+  await visitor.press('Save');
+  await visitor.page.waitForURL(/#\/keys\/draft$/);
+  assert.equal((await agent.http('/v1/kv/draft?raw')).text, 'my draft');
+  await visitor.confirm('Delete');
+  await visitor.sees('There is no such key.');
+}
+
+/** The check shows HTTP rules, and a new intention does not rename its destination. */
+export async function checkHttpRules(visitor, { servers: [agent] }) {
+  const HTTP = { PathPrefix: '/reports', Methods: ['GET'] };
+  await agent.put('/v1/config', {
+    Kind: 'service-intentions',
+    Name: 'ledger',
+    Sources: [{ Name: 'audit', Permissions: [{ Action: 'allow', HTTP }] }],
+  });
+  await visitor.turnTo('intentions');
+  await visitor.fill('Source', 'audit');
+  await visitor.fill('Destination', 'ledger');
+  await visitor.press('Check');
+  await visitor.sees('GET /reports');
+  await checkPage(visitor, 'http-rules');
+  await visitor.press('New intention');
+  await visitor.fill('Source', 'WEB');
+  await visitor.fill('Destination', 'LEDGER');
+  await visitor.press('Create');
+  await visitor.page.getByRole('cell', { name: 'WEB' }).waitFor();
+  assert.equal((await agent.get('/v1/config/service-intentions/ledger')).Name, 'ledger');
+  const init = { method: 'DELETE', headers: { 'X-Consul-Token': ROOT } };
+  await fetch(`http://${agent.address}/v1/config/service-intentions/ledger`, init);
+}

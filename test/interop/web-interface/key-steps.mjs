@@ -80,8 +80,17 @@ export async function deleteBinaryAndFolder(visitor, { servers: [agent] }) {
   await visitor.sees('This deletes 2 keys below notes/.');
   await visitor.press('Cancel');
   await visitor.page.locator('dialog').waitFor({ state: 'detached' });
-  await visitor.confirm('Delete folder');
-  await visitor.sees('No keys are visible here.');
+  for (const [key, outcome] of [
+    ['notes/late', 'the folder has changed since the question'],
+    ['elsewhere', 'No keys are visible here.'],
+  ]) {
+    await visitor.press('Delete folder');
+    const button = visitor.page.getByRole('dialog').getByRole('button', { name: 'Delete folder' });
+    await button.waitFor();
+    await agent.put(`/v1/kv/${key}`, 'x');
+    await button.click();
+    await visitor.sees(outcome);
+  }
   assert.deepEqual(await agent.get('/v1/kv/notes?keys'), ['notes-kept']);
 }
 
@@ -109,8 +118,26 @@ export async function undoGlobalChanges(visitor, { servers: [agent] }) {
   await change.getByRole('link', { name: 'Values and undo' }).click();
   await page.locator('.added', { hasText: 'operator = "read"' }).waitFor();
   await visitor.confirm('Undo');
+  await visitor.follow('Show all revisions');
   await visitor.sees('Revision 3 (current)');
   assert.equal((await agent.get(`/v1/acl/policy/${ID}`)).Rules, policy.Rules);
+}
+
+/** The link of an older change shows its two lines, and undoes that change. */
+export async function undoOlderChange(visitor, { servers: [agent] }) {
+  const { page } = visitor;
+  const first = Array.from({ length: 30 }, (_, at) => `line ${at + 1}`).join('\n');
+  const second = first.replace(/^line (2|29)$/gm, 'changed $1');
+  for (const value of [first, second, 'latest']) await agent.put('/v1/kv/global/lines', value);
+  await visitor.turnTo('changes');
+  const changes = page.getByRole('listitem').filter({ hasText: 'global/lines was changed' });
+  await changes.nth(1).getByRole('link', { name: 'Values and undo' }).click();
+  await visitor.sees('1 change came after this one.');
+  assert.deepEqual(await page.locator('.added').allTextContents(), ['changed 2', 'changed 29']);
+  await checkPage(visitor, 'older-change');
+  await visitor.confirm('Undo');
+  await visitor.sees('2 changes came after this one.');
+  assert.equal((await agent.http('/v1/kv/global/lines?raw')).text, first);
 }
 
 /** A mirrored key and a read-only token get the reason instead of buttons that would fail. */
@@ -131,6 +158,9 @@ export async function meetReadOnlyKeys(visitor, { servers: [agent, oregon] }) {
   await visitor.turnTo('keys/notes-kept');
   await visitor.sees('Your token may not change this key.');
   assert.equal(await buttonCount(visitor, 'Delete'), 0);
+  await visitor.turnTo('keys');
+  await visitor.sees('Your token may not write this folder.');
+  await checkPage(visitor, 'read-only-keys');
   await visitor.turnTo('history/global/limit');
   await visitor.sees('You may not see this.');
   assert.equal(await buttonCount(visitor, 'Undo'), 0);

@@ -26,7 +26,8 @@ export async function findCause(visitor, { servers }) {
   await visitor.follow('Service web has failing instances');
   await visitor.seesVerdict('2 of 3 instances count as healthy.');
   await visitor.sees(OUTPUT);
-  await visitor.sees('konsul global undo global/web/pool-size');
+  // This datacenter is in no federation, so it has no history that could undo the change.
+  assert.equal(await visitor.page.getByText('konsul global undo').count(), 0);
   await visitor.sees('Health page is critical, was passing');
   await visitor.sees('None applies. The service mesh denies callers that no intention names.');
   assert.deepEqual(

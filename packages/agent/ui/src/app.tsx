@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { AccountName } from './access/account-name';
-import { LogIn } from './access/log-in';
+import { LogIn, LogInDialog } from './access/log-in';
 import { client, storedToken, storeToken } from './data/api';
 import { useOnce } from './data/once';
 import { chosenDatacenter, linkTo, type Place, usePlace } from './data/place';
@@ -12,13 +12,19 @@ import { menu, pageAt, viewAt, views } from './views';
 
 /** The whole interface: the menu and the view that the URL selects. */
 export function App(): JSX.Element {
-  const { view, name } = usePlace();
+  const [isLoggingIn, setLoggingIn] = useState(false);
+  const { view, name } = usePlace(() => setLoggingIn(true));
   const place = { view: view || 'now', name };
   const [token, setToken] = useState(storedToken());
+  const [visit, setVisit] = useState(0);
   const [isMenuOpen, setMenuOpen] = useState(false);
   const keepToken = (secret: string): void => {
     storeToken(secret);
     setToken(secret);
+  };
+  const beginVisit = (secret: string): void => {
+    keepToken(secret);
+    setVisit((count) => count + 1);
   };
   useShortcuts(views);
   useEffect(() => {
@@ -53,16 +59,17 @@ export function App(): JSX.Element {
           {token === '' ? (
             <a href={linkTo('log-in')}>Log in</a>
           ) : (
-            <button type="button" onClick={() => mayLeave() && keepToken('')}>
+            <button type="button" onClick={() => mayLeave() && beginVisit('')}>
               Log out
             </button>
           )}
         </div>
       </header>
       <main id="main" tabIndex={-1}>
-        {/* The key discards the state of a page when the place or the token changes. */}
-        <Page key={`${token}/${view}/${name}`} place={place} onToken={keepToken} />
+        {/* The key discards the state of a page when the place changes, and at a logout. */}
+        <Page key={`${visit}/${view}/${name}`} place={place} onToken={beginVisit} />
       </main>
+      {isLoggingIn && <LogInDialog onToken={keepToken} onClose={() => setLoggingIn(false)} />}
     </>
   );
 }

@@ -15,7 +15,7 @@ import { FederationMap } from './cluster/map';
 import { Now } from './cluster/now';
 import { Servers } from './cluster/servers';
 import type { Place } from './data/place';
-import { History } from './history/history';
+import { History, OneChange } from './history/history';
 import { KeyEditor } from './keys/key-editor';
 import { Keys } from './keys/keys';
 import { Sessions } from './keys/sessions';
@@ -65,6 +65,7 @@ export const views: readonly View[] = Object.values(menu).flat();
 const subviews = new Map<string, { readonly of: string; readonly Page: View['List'] }>([
   ['instances', { of: 'services', Page: Instance }],
   ['history', { of: 'changes', Page: History }],
+  ['revision', { of: 'changes', Page: OneChange }],
   ['folder', { of: 'keys', Page: Keys }],
   ['new-key', { of: 'keys', Page: ({ name }) => <KeyEditor name={name} isNew /> }],
 ]);

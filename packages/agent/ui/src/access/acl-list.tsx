@@ -2,8 +2,10 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { isAclOff } from '../data/api';
 import type { Live } from '../data/follow';
+import { toWrite } from '../data/permissions';
 import { countOf, matching } from '../data/words';
 import { Search } from '../parts/controls';
+import { IfAllowed } from '../parts/if-allowed';
 import { Empty, Head } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
 
@@ -55,9 +57,11 @@ export function AclList<T>(props: AclListProps<T>): JSX.Element {
             <Search label={`Search ${plural}`} value={sought} onChange={setSought} />
           )}
           {!isCreating && (
-            <button class="main" type="button" onClick={() => setCreating(true)}>
-              New {noun}
-            </button>
+            <IfAllowed needs={[toWrite('acl')]} to={`create ${plural}`}>
+              <button class="main" type="button" onClick={() => setCreating(true)}>
+                New {noun}
+              </button>
+            </IfAllowed>
           )}
         </div>
       )}

@@ -6,7 +6,13 @@ import { useOnce } from '../data/once';
 import { chosenDatacenter, linkTo } from '../data/place';
 import { matching } from '../data/words';
 import { Choice, Field } from '../parts/controls';
-import { type GrantsDraft, grantsOf, type Holder, type IdentityDraft } from './grants';
+import {
+  type GrantsDraft,
+  grantsOf,
+  type Holder,
+  type IdentityDraft,
+  templateText,
+} from './grants';
 
 /** A longer list of policies or roles gets a search field, and shows only its first matches. */
 const CHOICE_COUNT_MAX = 12;
@@ -30,15 +36,20 @@ export function GrantList({ holder }: { readonly holder: Holder }): JSX.Element 
   );
 }
 
-interface GrantFieldsProps {
-  readonly draft: GrantsDraft;
-  readonly onChange: (draft: GrantsDraft) => void;
+interface GrantFieldsProps<Draft> {
+  readonly draft: Draft;
+  readonly onChange: (draft: Draft) => void;
+  /** The token or role as it is now. It may have a policy or role that is newer than the form. */
+  readonly holder?: Holder | undefined;
   /** A token can have roles; a role cannot. */
   readonly hasRoles?: boolean;
 }
 
 /** The fields of a form that give rights to a token or a role. */
-export function GrantFields({ draft, onChange, hasRoles }: GrantFieldsProps): JSX.Element {
+export function GrantFields<Draft extends GrantsDraft>(
+  props: GrantFieldsProps<Draft>,
+): JSX.Element {
+  const { draft, onChange, holder, hasRoles } = props;
   const { value: [ownDatacenter = ''] = [] } = useOnce((signal) =>
     client.call('GET /v1/catalog/datacenters', { signal }),
   );
@@ -49,6 +60,7 @@ export function GrantFields({ draft, onChange, hasRoles }: GrantFieldsProps): JS
       <Links
         title="Policies"
         route="GET /v1/acl/policies"
+        attached={holder?.Policies ?? []}
         chosen={draft.policies}
         onChange={(policies) => onChange({ ...draft, policies })}
       />
@@ -56,9 +68,32 @@ export function GrantFields({ draft, onChange, hasRoles }: GrantFieldsProps): JS
         <Links
           title="Roles"
           route="GET /v1/acl/roles"
+          attached={holder?.Roles ?? []}
           chosen={draft.roles}
           onChange={(roles) => onChange({ ...draft, roles })}
         />
+      )}
+      {draft.templates.length > 0 && (
+        <fieldset>
+          <legend>Templated policies</legend>
+          {draft.templates.map((one) => (
+            <div class="actions" key={templateText(one)}>
+              <span>{templateText(one)}</span>
+              <button
+                type="button"
+                aria-label={`Remove template ${templateText(one)}`}
+                onClick={() =>
+                  onChange({
+                    ...draft,
+                    templates: draft.templates.filter((other) => other !== one),
+                  })
+                }
+              >
+                Remove
+              </button>
+            </div>
+          ))}
+        </fieldset>
       )}
       <fieldset>
         <legend>Identities</legend>
@@ -95,13 +130,16 @@ export function GrantFields({ draft, onChange, hasRoles }: GrantFieldsProps): JS
 interface LinksProps {
   readonly title: string;
   readonly route: 'GET /v1/acl/policies' | 'GET /v1/acl/roles';
+  /** The list is read again when these change. */
+  readonly attached: readonly api.AclLink[];
   readonly chosen: readonly string[];
   readonly onChange: (ids: readonly string[]) => void;
 }
 
-function Links({ title, route, chosen, onChange }: LinksProps): JSX.Element {
-  const { value, error } = useOnce<readonly api.AclLink[]>((signal) =>
-    client.call(route, { signal }),
+function Links({ title, route, attached, chosen, onChange }: LinksProps): JSX.Element {
+  const { value, error } = useOnce<readonly api.AclLink[]>(
+    (signal) => client.call(route, { signal }),
+    JSON.stringify(attached),
   );
   const [sought, setSought] = useState('');
   const all = [...(value ?? [])].sort((left, right) => left.Name.localeCompare(right.Name));

@@ -25,8 +25,15 @@ export function grantsOf(holder: Holder): readonly Grant[] {
     ...(holder.NodeIdentities ?? []).map(({ NodeName, Datacenter }) => ({
       text: `node ${NodeName} in ${Datacenter}`,
     })),
-    ...(holder.TemplatedPolicies ?? []).map(({ TemplateName }) => ({ text: TemplateName })),
+    ...(holder.TemplatedPolicies ?? []).map((one) => ({ text: templateText(one) })),
   ];
+}
+
+/** A templated policy with its variables and datacenters. */
+export function templateText(template: api.AclTemplatedPolicy): string {
+  const { TemplateName, TemplateVariables, Datacenters = [] } = template;
+  const places = Datacenters.length > 0 ? [`in ${Datacenters.join(' and ')}`] : [];
+  return [TemplateName, ...Object.values(TemplateVariables ?? {}), ...places].join(' ');
 }
 
 /** The sources of rights, in words. */
@@ -50,7 +57,7 @@ export interface GrantsDraft {
   readonly roles: readonly string[];
   readonly services: readonly IdentityDraft[];
   readonly nodes: readonly IdentityDraft[];
-  /** The form does not edit these, but a write that left them out would remove them. */
+  /** The form can remove these, but adds none. */
   readonly templates: readonly api.AclTemplatedPolicy[];
 }
 

@@ -4,6 +4,16 @@ import { client } from '../data/api';
 /** The two services that identify an intention. */
 export type Ends = Pick<api.Intention, 'SourceName' | 'DestinationName'>;
 
+/**
+ * The services that a user has typed. A destination has one list of intentions in any letter case,
+ * and a write renames that list, so this keeps the stored spelling.
+ */
+export function endsOf(source: string, destination: string, stored: readonly Ends[]): Ends {
+  const typed = destination.trim();
+  const same = stored.find((one) => one.DestinationName.toLowerCase() === typed.toLowerCase());
+  return { SourceName: source.trim(), DestinationName: same?.DestinationName ?? typed };
+}
+
 /** The query parameters that name an intention. */
 export function queryOf({ SourceName, DestinationName }: Ends): api.IntentionQuery {
   return { source: SourceName, destination: DestinationName };

@@ -1,25 +1,26 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { client } from '../data/api';
+import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
+import { toWrite, usePermissions } from '../data/permissions';
 import { matching } from '../data/words';
-import { Confirmed, Field, Problem, Search } from '../parts/controls';
+import { IfWritable } from '../keys/if-writable';
+import { Confirmed, Problem, Search } from '../parts/controls';
+import { IfAllowed } from '../parts/if-allowed';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
-import { changeIntention, keyOf, queryOf } from './intention-writes';
+import { Decision } from './decision';
+import { changeIntention, keyOf } from './intention-writes';
 import { NewIntention } from './new-intention';
 import { OtherCallers } from './other-callers';
 import { Rule } from './rule';
 
-/** The result of checking a connection. */
-interface Checked {
-  readonly key: string;
-  readonly Allowed: boolean;
-  /** The intention between exactly these two services at the time of the check. */
-  readonly present: api.Intention | undefined;
-}
+/** The most destinations about which the page asks before it offers a new intention. */
+const ASKED_COUNT_MAX = 64;
+
+/** A token may still have the permission for a service without intentions. */
+const NOT_THESE = { text: 'Your token may not change these intentions.', isCertain: false };
 
 /**
  * The page of intentions: the rules for calls between services, in the order in which they apply.
@@ -31,16 +32,22 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
   const [isCreating, setCreating] = useState(false);
   const action = useAction();
   const all = live.value ?? [];
+  const destinations = [...new Set(['', ...all.map((one) => one.DestinationName)])];
+  const mayCreate = usePermissions(
+    destinations.slice(0, ASKED_COUNT_MAX).map((one) => toWrite('intention', one)),
+  ).some(Boolean);
   const remove = (one: api.Intention): JSX.Element => (
-    // The key closes the question after a write, so that no unseen rule is deleted.
-    <Confirmed
-      key={one.ModifyIndex}
-      label="Delete"
-      onConfirm={() => action.run(() => changeIntention(one, one, 'delete'))}
-    >
-      Delete the intention from {one.SourceName} to {one.DestinationName}? The next matching
-      intention, or the default, then decides about these connections.
-    </Confirmed>
+    <IfAllowed needs={[toWrite('intention', one.DestinationName)]}>
+      {/* The key closes the question after a write, so that no unseen rule is deleted. */}
+      <Confirmed
+        key={one.ModifyIndex}
+        label="Delete"
+        onConfirm={() => action.run(() => changeIntention(one, one, 'delete'))}
+      >
+        Delete the intention from {one.SourceName} to {one.DestinationName}? The next matching
+        intention, or the default, then decides about these connections.
+      </Confirmed>
+    </IfAllowed>
   );
   return (
     <>
@@ -50,14 +57,16 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
       {isCreating && <NewIntention intentions={all} onClose={() => setCreating(false)} />}
       {live.value !== undefined && !isCreating && (
         <>
-          <Decision version={live.asOfMs} />
+          <Decision intentions={all} version={live.asOfMs} />
           <div class="tools">
             {all.length > 0 && (
               <Search label="Search intentions" value={sought} onChange={setSought} />
             )}
-            <button class="main" type="button" onClick={() => setCreating(true)}>
-              New intention
-            </button>
+            <IfWritable obstacle={mayCreate ? undefined : NOT_THESE}>
+              <button class="main" type="button" onClick={() => setCreating(true)}>
+                New intention
+              </button>
+            </IfWritable>
           </div>
         </>
       )}
@@ -87,82 +96,5 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
         />
       )}
     </>
-  );
-}
-
-/**
- * A form that checks whether one service may connect to another, and offers to reverse that
- * decision. The check is repeated when `version` changes.
- */
-function Decision({ version }: { readonly version: number }): JSX.Element {
-  const [source, setSource] = useState('');
-  const [destination, setDestination] = useState('');
-  const [answer, setAnswer] = useState<Checked>();
-  const action = useAction();
-  const ends = { SourceName: source.trim(), DestinationName: destination.trim() };
-  const query = queryOf(ends);
-  const latest = useRef({ key: '' });
-  const check = async (): Promise<void> => {
-    const own = { key: keyOf(ends) };
-    latest.current = own;
-    let found: Checked | undefined;
-    try {
-      // Read the intention first. If it changes between the two requests, a later write is refused.
-      const present = await client.find('GET /v1/connect/intentions/exact', { query });
-      const { Allowed } = await client.call('GET /v1/connect/intentions/check', { query });
-      found = { key: own.key, Allowed, present };
-    } finally {
-      if (latest.current === own) setAnswer(found);
-    }
-  };
-  useEffect(() => {
-    // A check that fails shows no answer, and the button then gives the reason.
-    if (latest.current.key === keyOf(ends)) check().catch(() => undefined);
-  }, [version, keyOf(ends)]);
-  const present = answer?.present;
-  const loss =
-    present !== undefined && !present.Action && ' This deletes the rules for single HTTP requests.';
-  const set = async (change: 'allow' | 'deny'): Promise<void> => {
-    try {
-      await changeIntention(ends, present, change);
-    } finally {
-      await check();
-    }
-  };
-  return (
-    <div class="card">
-      <h2>May one service connect to another?</h2>
-      <form
-        class="fields"
-        onSubmit={(event) => {
-          event.preventDefault();
-          void action.run(check);
-        }}
-      >
-        <Field label="Source" value={source} onChange={setSource} />
-        <Field label="Destination" value={destination} onChange={setDestination} />
-        <button type="submit">Check</button>
-      </form>
-      {answer?.key === keyOf(ends) && (
-        // The key closes a question that was asked about an earlier intention.
-        <div key={`${answer.Allowed} ${present?.ModifyIndex}`} class="actions">
-          <span role="status">
-            {ends.SourceName} {answer.Allowed ? 'may' : 'may not'} connect to {ends.DestinationName}
-            .
-          </span>
-          {answer.Allowed ? (
-            <Confirmed label="Deny" onConfirm={() => action.run(() => set('deny'))}>
-              Deny connections from {ends.SourceName} to {ends.DestinationName}? Open ones are
-              closed.{loss}
-            </Confirmed>
-          ) : (
-            <Confirmed label="Allow" onConfirm={() => action.run(() => set('allow'))}>
-              Allow all connections from {ends.SourceName} to {ends.DestinationName}?{loss}
-            </Confirmed>
-          )}
-        </div>
-      )}
-      <Problem action={action} />
-    </div>
   );
 }

@@ -6,13 +6,17 @@ import { Difference } from '../keys/difference-list';
 import { Form } from '../parts/form';
 import { Mark } from '../parts/mark';
 import { type Item, itemText } from './item-text';
+import { type Fields, mergeDrafts } from './merge-drafts';
 
-interface ItemFormProps<Edited extends Item> {
+interface ItemFormProps<Edited extends Item, Draft> {
   readonly noun: 'policy' | 'role' | 'token';
   /** The item as it is now; undefined if it is new, or has been deleted. */
   readonly item: Edited | undefined;
   /** The values of all fields. */
-  readonly draft: unknown;
+  readonly draft: Draft;
+  /** The values with which the fields begin for an item. */
+  readonly draftOf: (item: Edited | undefined) => Draft;
+  readonly onChange: (draft: Draft) => void;
   /** Replaces `base` if it is unchanged. Without one, it creates an item. */
   readonly onSave: (base: Edited | undefined) => Promise<void>;
   readonly onCancel: () => void;
@@ -21,15 +25,21 @@ interface ItemFormProps<Edited extends Item> {
 
 /**
  * The form of a policy, role or token. If the item changes or is deleted meanwhile, the form keeps
- * its draft, and saves nothing until the user has seen that change.
+ * its draft, and saves nothing until the user has seen that change. The draft then includes it.
  */
-export function ItemForm<Edited extends Item>(props: ItemFormProps<Edited>): JSX.Element {
-  const { noun, item, draft, onSave, onCancel, children } = props;
-  const [first] = useState({ item, draft: JSON.stringify(draft) });
+export function ItemForm<Edited extends Item, Draft extends Fields<Draft>>(
+  props: ItemFormProps<Edited, Draft>,
+): JSX.Element {
+  const { noun, item, draft, draftOf, onChange, onSave, onCancel, children } = props;
+  const [first] = useState(item);
   const [base, setBase] = useState(item);
   const [isSaving, setSaving] = useState(false);
   const isOvertaken = base?.ModifyIndex !== item?.ModifyIndex;
-  useUnsaved(JSON.stringify(draft) !== first.draft);
+  useUnsaved(JSON.stringify(draft) !== JSON.stringify(draftOf(base)));
+  const keep = (): void => {
+    if (item !== undefined) onChange(mergeDrafts(draftOf(base), draft, draftOf(item)));
+    setBase(item);
+  };
   const save = async (): Promise<void> => {
     const refusal = new Error(`Nothing was saved, because the ${noun} had changed.`);
     if (isOvertaken) throw refusal;
@@ -44,7 +54,7 @@ export function ItemForm<Edited extends Item>(props: ItemFormProps<Edited>): JSX
   };
   return (
     <Form
-      title={first.item ? `Edit the ${noun}` : `New ${noun}`}
+      title={first ? `Edit the ${noun}` : `New ${noun}`}
       verb={base ? 'Save' : 'Create'}
       onSubmit={save}
       onCancel={onCancel}
@@ -52,17 +62,17 @@ export function ItemForm<Edited extends Item>(props: ItemFormProps<Edited>): JSX
       {children}
       {/* The page can hear of the user's own save before its answer arrives. */}
       {!isSaving && isOvertaken && (
-        <Overtaken noun={noun} isDeleted={item === undefined} onKeep={() => setBase(item)} />
+        <Overtaken noun={noun} isDeleted={item === undefined} onKeep={keep} />
       )}
-      {!isSaving && first.item && item && item.ModifyIndex !== first.item.ModifyIndex && (
-        <Difference before={itemText(first.item)} after={itemText(item)} />
+      {!isSaving && first && item && item.ModifyIndex !== first.ModifyIndex && (
+        <Difference before={itemText(first)} after={itemText(item)} />
       )}
     </Form>
   );
 }
 
 interface OvertakenProps {
-  readonly noun: ItemFormProps<Item>['noun'];
+  readonly noun: ItemFormProps<Item, unknown>['noun'];
   readonly isDeleted: boolean;
   readonly onKeep: () => void;
 }
@@ -76,7 +86,7 @@ function Overtaken({ noun, isDeleted, onKeep }: OvertakenProps): JSX.Element {
     ? 'It cannot be brought back. Create a new token for your draft.'
     : isDeleted
       ? `You can create a new ${noun} from your draft. No token will have it yet.`
-      : 'The lines below show that change. Saving your draft replaces it, so first add what should stay.';
+      : 'The lines below show that change. If you keep your draft, it takes the change over, except in text fields that you have edited, too.';
   return (
     <p ref={notice} class="notice" role="alert">
       <Mark tone="warning">

@@ -8,14 +8,11 @@ export type Item = Holder &
 
 /** All that a save replaces, as lines that can be compared. A token's secret is not among them. */
 export function itemText(item: Item): string {
-  const { Name, Description, Datacenters, Rules, TemplatedPolicies = [] } = item;
+  const { Name, Description, Datacenters, Rules } = item;
   return [
     ...(Name === undefined ? [] : [`Name: ${Name}`]),
     `Description: ${Description}`,
     ...(Rules === undefined ? [] : [`Datacenters: ${Datacenters?.join(', ') || 'all'}`, Rules]),
-    ...grantsOf({ ...item, TemplatedPolicies: [] }).map(({ text }) => text),
-    ...TemplatedPolicies.map(({ TemplateName, TemplateVariables, Datacenters: places = [] }) =>
-      [TemplateName, ...Object.values(TemplateVariables ?? {}), ...places].join(' '),
-    ),
+    ...grantsOf(item).map(({ text }) => text),
   ].join('\n');
 }

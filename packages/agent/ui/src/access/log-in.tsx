@@ -1,12 +1,54 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { client, isAclOff, isDenied } from '../data/api';
 import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
 import { Problem } from '../parts/controls';
 
-/** The form for a token. */
-export function LogIn({ onToken }: { readonly onToken: (secret: string) => void }): JSX.Element {
+interface LogInProps {
+  readonly onToken: (secret: string) => void;
+}
+
+const PROMISE = 'The token stays in this tab. It is forgotten when you close the tab or log out.';
+
+/** The page of the login. */
+export function LogIn({ onToken }: LogInProps): JSX.Element {
+  const enter = (token: string): void => {
+    location.hash = linkTo('now');
+    onToken(token);
+  };
+  return (
+    <>
+      <h1>Log in</h1>
+      <p class="lead">{PROMISE}</p>
+      <TokenForm onToken={enter} />
+    </>
+  );
+}
+
+/** The login above a page that keeps its unsaved edits. `onClose` also follows a login. */
+export function LogInDialog({
+  onToken,
+  onClose,
+}: LogInProps & { readonly onClose: () => void }): JSX.Element {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => dialog.current?.showModal(), []);
+  const enter = (token: string): void => {
+    onToken(token);
+    dialog.current?.close();
+  };
+  return (
+    <dialog ref={dialog} aria-label="Log in" onClose={onClose}>
+      <p>Your edits stay on the page. {PROMISE}</p>
+      <TokenForm onToken={enter} />
+      <button type="button" onClick={() => dialog.current?.close()}>
+        Cancel
+      </button>
+    </dialog>
+  );
+}
+
+function TokenForm({ onToken }: LogInProps): JSX.Element {
   const [secret, setSecret] = useState('');
   const action = useAction();
   const logIn = async (): Promise<void> => {
@@ -18,36 +60,29 @@ export function LogIn({ onToken }: { readonly onToken: (secret: string) => void 
       if (isAclOff(error)) throw new Error('Access control is off, so you need no token.');
       throw isDenied(error) ? new Error('This token is unknown or has expired.') : error;
     });
-    location.hash = linkTo('now');
     onToken(token);
   };
   return (
-    <>
-      <h1>Log in</h1>
-      <p class="lead">
-        The token stays in this tab. It is forgotten when you close the tab or log out.
-      </p>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          void action.run(logIn);
-        }}
-      >
-        <label>
-          Token
-          <input
-            type="password"
-            autocomplete="off"
-            required
-            value={secret}
-            onInput={(event) => setSecret(event.currentTarget.value)}
-          />
-        </label>
-        <button class="main" type="submit">
-          Log in
-        </button>
-        <Problem action={action} />
-      </form>
-    </>
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        void action.run(logIn);
+      }}
+    >
+      <label>
+        Token
+        <input
+          type="password"
+          autocomplete="off"
+          required
+          value={secret}
+          onInput={(event) => setSecret(event.currentTarget.value)}
+        />
+      </label>
+      <button class="main" type="submit">
+        Log in
+      </button>
+      <Problem action={action} />
+    </form>
   );
 }

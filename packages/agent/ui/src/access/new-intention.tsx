@@ -7,7 +7,7 @@ import { useUnsaved } from '../data/unsaved';
 import { Field } from '../parts/controls';
 import { Form } from '../parts/form';
 import { Mark } from '../parts/mark';
-import { changeIntention, keyOf } from './intention-writes';
+import { changeIntention, endsOf, keyOf } from './intention-writes';
 import { Rule } from './rule';
 import { unknownServiceText } from './unknown-service';
 
@@ -26,7 +26,7 @@ export function NewIntention({ intentions, onClose }: NewIntentionProps): JSX.El
   const { value: services } = useOnce(async (signal) =>
     Object.keys(await client.call('GET /v1/catalog/services', { query: { stale: true }, signal })),
   );
-  const ends = { SourceName: source.trim(), DestinationName: destination.trim() };
+  const ends = endsOf(source, destination, intentions);
   const present = intentions.find((one) => keyOf(one) === keyOf(ends));
   const warnings = [...new Set([useSettled(ends.SourceName), useSettled(ends.DestinationName)])]
     .map((name) => services && unknownServiceText(name, services))

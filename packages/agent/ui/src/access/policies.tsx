@@ -1,14 +1,12 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { client } from '../data/api';
 import { useLive } from '../data/follow';
-import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
-import { Confirmed, Problem } from '../parts/controls';
 import { Empty, Facts, Head } from '../parts/page';
 import type { Column } from '../parts/rows';
 import { AclList } from './acl-list';
+import { ItemActions } from './item-actions';
 import { PolicyForm } from './policy-form';
 
 /** The ids of the built-in policies, whose rules cannot be changed. */
@@ -47,12 +45,7 @@ export function Policy({ name }: { readonly name: string }): JSX.Element {
   const params = { id: name };
   const live = useLive('GET /v1/acl/policy/*id', { params, query: { stale: true } });
   const [isEditing, setEditing] = useState(false);
-  const action = useAction();
   const policy = live.value;
-  const remove = async (): Promise<void> => {
-    await client.call('DELETE /v1/acl/policy/*id', { params });
-    location.hash = linkTo('policies');
-  };
   return (
     <>
       <Head title={policy?.Name ?? name} within={['policies', 'Policies']} live={live}>
@@ -73,17 +66,11 @@ export function Policy({ name }: { readonly name: string }): JSX.Element {
           {BUILT_IN.test(policy.ID) ? (
             <p class="small">This policy is built in, so its rules cannot be changed.</p>
           ) : (
-            <div class="actions">
-              <button class="main" type="button" onClick={() => setEditing(true)}>
-                Edit
-              </button>
-              <Confirmed label="Delete" onConfirm={() => action.run(remove)}>
-                Delete the policy {policy.Name}? Its rules stop applying to all tokens and roles
-                that have it.
-              </Confirmed>
-            </div>
+            <ItemActions noun="policy" id={policy.ID} item={policy} onEdit={() => setEditing(true)}>
+              Delete the policy {policy.Name}? Its rules stop applying to all tokens and roles that
+              have it.
+            </ItemActions>
           )}
-          <Problem action={action} />
         </>
       )}
     </>

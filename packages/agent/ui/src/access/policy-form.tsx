@@ -22,12 +22,21 @@ interface PolicyFormProps {
   readonly onClose: () => void;
 }
 
+function draftOf(policy: api.AclPolicy | undefined) {
+  return {
+    name: policy?.Name ?? '',
+    description: policy?.Description ?? '',
+    datacenters: policy?.Datacenters?.join(', ') ?? '',
+    rules: policy?.Rules ?? '',
+  };
+}
+
 /** Creates or changes a policy. The rules come last, so that the agent's error is next to them. */
 export function PolicyForm({ policy, onClose }: PolicyFormProps): JSX.Element {
-  const [name, setName] = useState(policy?.Name ?? '');
-  const [description, setDescription] = useState(policy?.Description ?? '');
-  const [datacenters, setDatacenters] = useState(policy?.Datacenters?.join(', ') ?? '');
-  const [rules, setRules] = useState(policy?.Rules ?? '');
+  const [draft, setDraft] = useState(draftOf(policy));
+  const { name, description, datacenters, rules } = draft;
+  const set = (field: keyof typeof draft) => (text: string) =>
+    setDraft({ ...draft, [field]: text });
   const save = async (base: api.AclPolicy | undefined): Promise<void> => {
     const body = {
       Name: name.trim(),
@@ -49,28 +58,30 @@ export function PolicyForm({ policy, onClose }: PolicyFormProps): JSX.Element {
     <ItemForm
       noun="policy"
       item={policy}
-      draft={[name, description, datacenters, rules]}
+      draft={draft}
+      draftOf={draftOf}
+      onChange={setDraft}
       onSave={save}
       onCancel={onClose}
     >
       <div class="fields">
-        <Field label="Name" value={name} onChange={setName} />
+        <Field label="Name" value={name} onChange={set('name')} />
         <Field
           label="In datacenters"
           isOptional
           placeholder="all"
           value={datacenters}
-          onChange={setDatacenters}
+          onChange={set('datacenters')}
         />
       </div>
-      <Field label="Description" isOptional value={description} onChange={setDescription} />
+      <Field label="Description" isOptional value={description} onChange={set('description')} />
       <div>
         Rules <span class="small">in HCL or JSON</span>
         <CodeEditor
           label="Rules"
           placeholder={EXAMPLE}
           value={rules}
-          onChange={setRules}
+          onChange={set('rules')}
           onSave={({ form }) => form?.requestSubmit()}
         />
       </div>

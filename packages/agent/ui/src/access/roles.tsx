@@ -3,15 +3,15 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
-import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
 import { leaveSaved } from '../data/unsaved';
-import { Confirmed, Field, Problem } from '../parts/controls';
+import { Field } from '../parts/controls';
 import { Empty, Facts, Head } from '../parts/page';
 import type { Column } from '../parts/rows';
 import { AclList } from './acl-list';
 import { GrantFields, GrantList } from './grant-fields';
 import { definitionOf, draftOf, grantsText } from './grants';
+import { ItemActions } from './item-actions';
 import { ItemForm } from './item-form';
 
 const columns: readonly Column<api.AclRole>[] = [
@@ -40,12 +40,7 @@ export function Role({ name }: { readonly name: string }): JSX.Element {
   const params = { id: name };
   const live = useLive('GET /v1/acl/role/*id', { params, query: { stale: true } });
   const [isEditing, setEditing] = useState(false);
-  const action = useAction();
   const role = live.value;
-  const remove = async (): Promise<void> => {
-    await client.call('DELETE /v1/acl/role/*id', { params });
-    location.hash = linkTo('roles');
-  };
   return (
     <>
       <Head title={role?.Name ?? name} within={['roles', 'Roles']} live={live}>
@@ -56,15 +51,9 @@ export function Role({ name }: { readonly name: string }): JSX.Element {
       {role && !isEditing && (
         <>
           <Facts facts={{ ID: role.ID }} />
-          <div class="actions">
-            <button class="main" type="button" onClick={() => setEditing(true)}>
-              Edit
-            </button>
-            <Confirmed label="Delete" onConfirm={() => action.run(remove)}>
-              Delete the role {role.Name}? All tokens that have it lose its permissions.
-            </Confirmed>
-          </div>
-          <Problem action={action} />
+          <ItemActions noun="role" id={role.ID} item={role} onEdit={() => setEditing(true)}>
+            Delete the role {role.Name}? All tokens that have it lose its permissions.
+          </ItemActions>
           <GrantList holder={role} />
         </>
       )}
@@ -78,12 +67,15 @@ interface RoleFormProps {
   readonly onClose: () => void;
 }
 
+function roleDraftOf(role: api.AclRole | undefined) {
+  return { ...draftOf(role), name: role?.Name ?? '', description: role?.Description ?? '' };
+}
+
 function RoleForm({ role, onClose }: RoleFormProps): JSX.Element {
-  const [name, setName] = useState(role?.Name ?? '');
-  const [description, setDescription] = useState(role?.Description ?? '');
-  const [grants, setGrants] = useState(draftOf(role));
+  const [draft, setDraft] = useState(roleDraftOf(role));
+  const { name, description } = draft;
   const save = async (base: api.AclRole | undefined): Promise<void> => {
-    const body = { Name: name.trim(), Description: description.trim(), ...definitionOf(grants) };
+    const body = { Name: name.trim(), Description: description.trim(), ...definitionOf(draft) };
     const { ID } = await (base === undefined
       ? client.call('PUT /v1/acl/role', { body })
       : client.call('PUT /v1/acl/role/*id', {
@@ -98,15 +90,22 @@ function RoleForm({ role, onClose }: RoleFormProps): JSX.Element {
     <ItemForm
       noun="role"
       item={role}
-      draft={[name, description, grants]}
+      draft={draft}
+      draftOf={roleDraftOf}
+      onChange={setDraft}
       onSave={save}
       onCancel={onClose}
     >
       <div class="fields">
-        <Field label="Name" value={name} onChange={setName} />
-        <Field label="Description" isOptional value={description} onChange={setDescription} />
+        <Field label="Name" value={name} onChange={(text) => setDraft({ ...draft, name: text })} />
+        <Field
+          label="Description"
+          isOptional
+          value={description}
+          onChange={(text) => setDraft({ ...draft, description: text })}
+        />
       </div>
-      <GrantFields draft={grants} onChange={setGrants} />
+      <GrantFields draft={draft} onChange={setDraft} holder={role} />
     </ItemForm>
   );
 }

@@ -25,6 +25,7 @@ export function NewToken({ onClose }: { readonly onClose: () => void }): JSX.Ele
   const [secret, setSecret] = useState('');
   const isBlank = JSON.stringify(grants) === JSON.stringify(draftOf()) && description === '';
   useUnsaved(!isBlank && secret === '');
+  useUnsaved(secret !== '', 'Leave this page? It does not show the secret of the new token again.');
   const create = async (): Promise<void> => {
     const expiry = lifetime.trim() === '' ? {} : { ExpirationTTL: durationIn(lifetime) };
     const body = { ...bodyOf(description, grants), ...expiry, Local: isLocal };
@@ -69,16 +70,19 @@ interface EditTokenProps {
   readonly onClose: () => void;
 }
 
+function tokenDraftOf(token: api.AclToken | undefined) {
+  return { ...draftOf(token), description: token?.Description ?? '' };
+}
+
 /** Changes the description and the rights of a token. Its other fields cannot change. */
 export function EditToken({ token, onClose }: EditTokenProps): JSX.Element {
-  const [description, setDescription] = useState(token?.Description ?? '');
-  const [grants, setGrants] = useState(draftOf(token));
+  const [draft, setDraft] = useState(tokenDraftOf(token));
   const save = async (base: api.AclToken | undefined): Promise<void> => {
     if (base === undefined) return;
     await client.call('PUT /v1/acl/token/*accessor', {
       params: { accessor: base.AccessorID },
       query: { cas: base.ModifyIndex },
-      body: { ...bodyOf(description, grants), Local: base.Local },
+      body: { ...bodyOf(draft.description, draft), Local: base.Local },
     });
     onClose();
   };
@@ -86,12 +90,19 @@ export function EditToken({ token, onClose }: EditTokenProps): JSX.Element {
     <ItemForm
       noun="token"
       item={token}
-      draft={[description, grants]}
+      draft={draft}
+      draftOf={tokenDraftOf}
+      onChange={setDraft}
       onSave={save}
       onCancel={onClose}
     >
-      <Field label="Description" isOptional value={description} onChange={setDescription} />
-      <GrantFields draft={grants} onChange={setGrants} hasRoles />
+      <Field
+        label="Description"
+        isOptional
+        value={draft.description}
+        onChange={(description) => setDraft({ ...draft, description })}
+      />
+      <GrantFields draft={draft} onChange={setDraft} holder={token} hasRoles />
     </ItemForm>
   );
 }

@@ -1,13 +1,10 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { client } from '../data/api';
 import { useLive } from '../data/follow';
-import { useAction } from '../data/once';
-import { linkTo } from '../data/place';
 import { momentOf } from '../data/words';
-import { Confirmed, Problem } from '../parts/controls';
 import { Empty, Facts, Head } from '../parts/page';
 import { GrantList } from './grant-fields';
+import { ItemActions } from './item-actions';
 import { EditToken } from './token-form';
 
 /** One token, by its accessor: the rules that apply to it, and ways to edit and revoke it. */
@@ -18,7 +15,6 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
     query: { stale: true },
   });
   const [isEditing, setEditing] = useState(false);
-  const action = useAction();
   const token = live.value;
   const head = (
     <Head title={token?.Description || name} within={['tokens', 'Tokens']} live={live} />
@@ -39,10 +35,6 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
       </>
     );
   }
-  const revoke = async (): Promise<void> => {
-    await client.call('DELETE /v1/acl/token/*accessor', { params });
-    location.hash = linkTo('tokens');
-  };
   return (
     <>
       {head}
@@ -55,15 +47,9 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
           Expires: token.ExpirationTime ? momentOf(token.ExpirationTime) : 'never',
         }}
       />
-      <div class="actions">
-        <button class="main" type="button" onClick={() => setEditing(true)}>
-          Edit
-        </button>
-        <Confirmed label="Revoke" onConfirm={() => action.run(revoke)}>
-          Revoke this token? Every program that uses it is refused from then on.
-        </Confirmed>
-        <Problem action={action} />
-      </div>
+      <ItemActions noun="token" id={token.AccessorID} item={token} onEdit={() => setEditing(true)}>
+        Revoke this token? Every program that uses it is refused from then on.
+      </ItemActions>
       <GrantList holder={token} />
       {token.ExpandedPolicies?.map(({ ID, Name, Rules }) => (
         <section key={ID}>

@@ -3,7 +3,9 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useAction } from '../data/once';
+import { toWrite } from '../data/permissions';
 import { Field, Problem } from '../parts/controls';
+import { IfAllowed } from '../parts/if-allowed';
 
 interface SwitchProps {
   /** The instance, or the node itself if `ID` is empty. */
@@ -12,6 +14,8 @@ interface SwitchProps {
   readonly agentNode: string;
   /** The address of an instance without an agent; undefined for all other targets. */
   readonly address?: string | undefined;
+  /** The service of the instance. */
+  readonly service?: string | undefined;
 }
 
 /** The names that servers give the nodes of instances without an agent. */
@@ -54,6 +58,7 @@ export function InstanceMaintenance({
         target={target}
         agentNode={AgentNode}
         address={address}
+        service={instances[0]?.Service}
       />
       {InstanceCount > all.length && (
         <p class="small">
@@ -69,7 +74,12 @@ export function InstanceMaintenance({
  * else writes to the catalogue. So there is a button only for the node of the agent that serves the
  * page, and a command for all others.
  */
-export function MaintenanceSwitch({ target, agentNode, address }: SwitchProps): JSX.Element {
+export function MaintenanceSwitch({
+  target,
+  agentNode,
+  address,
+  service,
+}: SwitchProps): JSX.Element {
   const { Node, ID, Enabled, Reason } = target;
   const isOwn = Node.toLowerCase() === agentNode.toLowerCase();
   const subject = ID === '' ? Node : nameOf(target);
@@ -88,7 +98,14 @@ export function MaintenanceSwitch({ target, agentNode, address }: SwitchProps): 
           <code>{requestOf(target, address)}</code>
         </p>
       )}
-      {address === undefined && isOwn && <OwnSwitch target={target} />}
+      {address === undefined && isOwn && (
+        <IfAllowed
+          needs={[ID === '' ? toWrite('node', Node) : toWrite('service', service)]}
+          to="change its maintenance"
+        >
+          <OwnSwitch target={target} />
+        </IfAllowed>
+      )}
       {address === undefined && !isOwn && (
         <p>
           Only the agent on {Node} can {Enabled ? 'end' : 'begin'} it. Open this page there, or run

@@ -5,10 +5,12 @@ import { useExamination, VerdictLine } from '../cluster/verdict';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
+import { toWrite } from '../data/permissions';
 import { chosenDatacenter, linkTo } from '../data/place';
 import { useSought } from '../data/search';
 import { countOf } from '../data/words';
 import { Confirmed, Problem } from '../parts/controls';
+import { IfAllowed } from '../parts/if-allowed';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { CheckOutput } from './check-output';
@@ -34,7 +36,7 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
   // Without a leader the checks are not updated, but the servers still notice a failed member.
   const isDown =
     failing.some(({ CheckID }) => CheckID === 'serfHealth') ||
-    (explanation?.Causes ?? []).some(({ Cause }) => Cause === 'node-failed');
+    (explanation?.Causes ?? []).some(({ Cause }) => ['node-failed', 'server-lost'].includes(Cause));
   const maintenance = checks.find(({ CheckID }) => CheckID === '_node_maintenance');
   const hasAgent = checks.some(({ CheckID }) => CheckID === 'serfHealth');
   // Hide the passing checks of a dead node: they are only its last report, not its current state.
@@ -51,7 +53,11 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
       )}
       {live.value === null && <Empty>No node of this name is visible.</Empty>}
       <Explain examination={examination} />
-      {isDown && !isOld && chosenDatacenter() === '' && <Removal name={name} />}
+      {isDown && !isOld && chosenDatacenter() === '' && (
+        <IfAllowed needs={[toWrite('operator')]}>
+          <Removal name={name} />
+        </IfAllowed>
+      )}
       {shownChecks.length > 0 && (
         <section>
           <h2>{isOld ? 'Last known checks of the node' : 'Checks of the node'}</h2>

@@ -110,7 +110,7 @@ export function serviceLink(name: string, datacenter: string): string {
   return `${search}${linkTo('services', name)}`;
 }
 
-/** The intentions that apply to calls to a service and then to calls from it, by precedence. */
+/** The intentions that apply to calls to a service or from it, by precedence. */
 async function readIntentions(name: string, signal: AbortSignal): Promise<api.Intention[]> {
   const found = await Promise.all(
     (['destination', 'source'] as const).map((by) =>
@@ -118,7 +118,8 @@ async function readIntentions(name: string, signal: AbortSignal): Promise<api.In
     ),
   );
   const all = found.flatMap((byName) => byName[name] ?? []);
-  return [...new Map(all.map((one) => [pairOf(one), one])).values()];
+  const distinct = [...new Map(all.map((one) => [pairOf(one), one])).values()];
+  return distinct.sort((left, right) => right.Precedence - left.Precedence);
 }
 
 function pairOf({ SourceName, DestinationName }: api.Intention): string {

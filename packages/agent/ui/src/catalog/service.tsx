@@ -71,7 +71,7 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
           ))}
         </ol>
       )}
-      <Explain examination={examination} known={['checks-failing']}>
+      <Explain examination={examination} isStated={({ Cause }) => Cause === 'checks-failing'}>
         {failure?.JustBefore ? (
           <Suspect change={failure.JustBefore} failedAt={failure.Time} />
         ) : (

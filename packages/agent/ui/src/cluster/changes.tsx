@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useOnce } from '../data/once';
-import { linkTo } from '../data/place';
+import { linkTo, revisionLink } from '../data/place';
 import { matching, momentOf, shortTimeOf } from '../data/words';
 import { entryOf } from '../history/revisions';
 import { Search } from '../parts/controls';
@@ -106,12 +106,16 @@ export function Suspect({
       <strong>Possible cause:</strong> <a href={pageOf(change)}>{sentenceOf(change)}</a>{' '}
       {shortTimeOf(Date.parse(failedAt) - Date.parse(change.Time))} before the failure.
       {/* Other names would need quotes, which differ between shells. */}
-      {change.Kind === 'key' && /^[\w./-]+$/.test(change.Subject) && (
-        <div>
-          In a federation, this undoes the change:{' '}
-          <code class="inline">konsul global undo {change.Subject}</code>
-        </div>
-      )}
+      {change.Kind === 'key' &&
+        change.Revision !== undefined &&
+        /^[\w./-]+$/.test(change.Subject) && (
+          <div>
+            This undoes the change, unless another has followed:{' '}
+            <code class="inline">
+              konsul global undo -cas={change.Revision} {change.Subject}
+            </code>
+          </div>
+        )}
     </div>
   );
 }
@@ -155,10 +159,12 @@ function ChangeList({ changes }: { readonly changes: readonly api.UiChange[] }):
 
 function Detail({ change }: { readonly change: api.UiChange }): JSX.Element | null {
   const entry = entryOf(change);
-  if (entry === undefined && change.Detail === '') return null;
+  if (entry === undefined)
+    return change.Detail === '' ? null : <p class="small">{change.Detail}</p>;
+  if (change.Revision === undefined) return null;
   return (
     <p class="small">
-      {entry === undefined ? change.Detail : <a href={linkTo('history', entry)}>Values and undo</a>}
+      <a href={revisionLink(entry, change.Revision)}>Values and undo</a>
     </p>
   );
 }

@@ -8,18 +8,16 @@ const SHOWN_COUNT_MAX = 3;
 
 interface ExplainProps {
   readonly examination: Examination;
-  /** The kinds of cause to leave out, because the page already states them. */
-  readonly known?: readonly string[];
+  /** Whether to leave a cause out, because the page already states it. */
+  readonly isStated?: (cause: api.ExplanationCause) => boolean;
   /** Further hints, which are shown before the servers' answer. */
   readonly children?: ComponentChildren;
 }
 
 /** The causes of a verdict and their cures, as `konsul explain` finds them. */
-export function Explain({ examination, known = [], children }: ExplainProps): JSX.Element | null {
+export function Explain({ examination, isStated, children }: ExplainProps): JSX.Element | null {
   const { verdict, explanation, error } = examination;
-  const found = withoutConsequences(explanation?.Causes ?? []).filter(
-    ({ Cause }) => !known.includes(Cause),
-  );
+  const found = withoutConsequences(explanation?.Causes ?? []).filter((one) => !isStated?.(one));
   const isAwaited =
     explanation === undefined && verdict !== undefined && verdict.Status !== 'passing';
   const unchecked = (

@@ -33,7 +33,7 @@ export function Now(): JSX.Element {
         {value.Datacenter}, seen from {value.Node}
       </p>
       {live.error === undefined ? (
-        <Headline examination={examination} />
+        <Headline examination={examination} datacenter={value.Datacenter} />
       ) : (
         <h1>The state is unknown</h1>
       )}
@@ -67,15 +67,25 @@ export function Now(): JSX.Element {
 const STATED = [
   'no-leader',
   'no-spare-server',
+  'server-lost',
   'server-unhealthy',
   'frequent-elections',
   'node-failed',
 ];
 
-function Headline({ examination }: { readonly examination: Examination }): JSX.Element | null {
+function Headline({
+  examination,
+  datacenter,
+}: {
+  readonly examination: Examination;
+  readonly datacenter: string;
+}): JSX.Element | null {
   const { verdict } = examination;
   if (verdict === undefined) return null;
   const { Title, Detail, Steps } = verdict;
+  // The primary and the secondaries can lack a leader, too, and the verdict gives no steps for them.
+  const isStated = ({ Cause, Subject }: api.ExplanationCause): boolean =>
+    STATED.includes(Cause) && (Cause !== 'no-leader' || Subject === datacenter);
   return (
     <section class={`headline headline-${verdictTone(verdict)}`} aria-live="polite">
       <div {...verdictData(examination)}>
@@ -92,7 +102,7 @@ function Headline({ examination }: { readonly examination: Examination }): JSX.E
           ))}
         </ul>
       )}
-      <Explain examination={examination} known={STATED} />
+      <Explain examination={examination} isStated={isStated} />
     </section>
   );
 }
@@ -100,7 +110,7 @@ function Headline({ examination }: { readonly examination: Examination }): JSX.E
 /** How many servers, agents and datacenters answer. */
 function Figures({ now }: { readonly now: api.UiNow }): JSX.Element {
   const servers = now.Raft.Value?.Servers ?? [];
-  const { Alive = 0, FailedCount = 0 } = now.Members?.Value ?? {};
+  const { Alive = 0, FailedCount = 0, Failed = [] } = now.Members?.Value ?? {};
   const others = now.Reached.Value ?? [];
   const hasLeader = Boolean(now.Leader.Value);
   // Only a leader knows whether a running server is healthy. Without a leader, count the servers
@@ -108,10 +118,15 @@ function Figures({ now }: { readonly now: api.UiNow }): JSX.Element {
   const wellCount = servers.filter(({ Status, Healthy }) =>
     hasLeader ? Healthy : Status === 'alive',
   ).length;
+  const lost = now.LostServers?.filter(({ Replaced }) => !Replaced) ?? [];
+  // Gossip lists most lost servers as if they had left.
+  const unlisted = lost.filter(({ Name }) => !Failed.some((one) => one.Name === Name));
+  const agentCount = Alive === 0 ? FailedCount : Alive + FailedCount + unlisted.length;
+  const serverCount = servers.length === 0 ? 0 : servers.length + lost.length;
   const reachedCount = others.filter(({ Route }) => Route.length > 0).length;
   const figures = [
-    ['servers', 'server', hasLeader ? 'healthy' : 'up', wellCount, servers.length],
-    ['nodes', 'agent', 'up', Alive, Alive + FailedCount],
+    ['servers', 'server', hasLeader ? 'healthy' : 'up', wellCount, serverCount],
+    ['nodes', 'agent', 'up', Alive, agentCount],
     ['map', 'other datacenter', 'reached', reachedCount, others.length],
   ] as const;
   return (

@@ -29,6 +29,7 @@ export function troublesOf(now: api.UiNow, nowMs: number): readonly Trouble[] {
   const all = [
     ...ofLinks(now.Datacenter, now.Reached.Value ?? []),
     ...ofFailedAgents(now),
+    ...(now.LostServers ?? []).map(ofLostServer),
     ...now.Certificates.map((certificate) => ofCertificate(certificate, nowMs)),
     ...(now.Causes.Value ?? []).map((cause) => ofCause(cause, now.DownServices)),
     ...(now.Rollouts.Value ?? []).map(ofRollout),
@@ -91,6 +92,17 @@ function ofFailedAgents({ Members, Causes }: api.UiNow): readonly Trouble[] {
       href: linkTo('nodes', Name),
       text: `Its agent at ${Address} does not answer.`,
     }));
+}
+
+function ofLostServer({ Name, FailedAt, Services }: api.UiLostServer): Trouble {
+  const loss = Services.length === 0 ? '' : ` It had the only instance of ${Services.join(', ')}.`;
+  return {
+    tone: 'bad',
+    title: `Server ${Name} is down`,
+    href: linkTo('nodes', Name),
+    text: `It was removed from the Raft group.${loss}`,
+    since: FailedAt,
+  };
 }
 
 function ofCertificate({ Name, Expires, Nodes }: api.UiCertificate, nowMs: number): Trouble {

@@ -33,7 +33,7 @@ class PageClient extends ApiClient {
     name: Name,
     options: CallOptions<Name>,
     blocking: BlockingParameters,
-    signal: AbortSignal,
+    signal?: AbortSignal,
   ): Promise<Answer<ResponseOf<Name>>> {
     const { query, ...rest }: UntypedOptions = options;
     return this.send(name, { ...rest, query: { ...query, ...blocking }, signal, accepts: [404] });

@@ -12,6 +12,8 @@ import { client, isDenied, storedToken } from './api';
 /** The shortest time between the starts of two requests, however much happens in the cluster. */
 const PACE_MS = 1000;
 const RETRY_MS = 2000;
+/** The time between two questions for the leader while a blocking query waits. */
+const LEADER_POLL_MS = 2000;
 /**
  * The pause before a request that was denied is repeated. It is long because permissions seldom
  * change.
@@ -66,7 +68,7 @@ export function useLive<Name extends JsonRouteName>(
       follow({ name, options, waitSeconds, signal, show: setLive }),
     );
     return () => end.abort();
-  }, [name, JSON.stringify(options), waitSeconds]);
+  }, [name, JSON.stringify(options), waitSeconds, storedToken()]);
   return live;
 }
 
@@ -86,9 +88,17 @@ export async function follow<Name extends JsonRouteName>({
   signal,
   show,
 }: Following<Name>): Promise<void> {
+  let knownLeader: string | undefined;
   const attempts = blockingQuery(
     async (blocking, reading) => {
-      const answer = await client.read(name, options, blocking, reading);
+      const reads = [client.read(name, options, blocking, reading)];
+      // An election wakes no blocking query, so read again if the header would be different.
+      if (blocking.wait !== undefined && knownLeader !== undefined) {
+        const change = leaderChange(knownLeader === 'true', reading);
+        reads.push(change.then(() => client.read(name, options, {}, reading)));
+      }
+      const answer = await Promise.race(reads);
+      knownLeader = answer.header('X-Consul-Knownleader');
       const value = answer.status === 404 ? undefined : answer.json();
       return { position: answer.position, value, caveat: caveatOf(answer, storedToken() !== '') };
     },
@@ -102,6 +112,18 @@ export async function follow<Name extends JsonRouteName>({
       show((before) => ({ ...before, error: attempt.error as Error }));
       if (isDenied(attempt.error)) await pause(DENIED_RETRY_MS, signal);
     }
+  }
+}
+
+/** Waits until the datacenter has lost its leader or has one again. Rejects when the signal is aborted. */
+async function leaderChange(hadLeader: boolean, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    await pause(LEADER_POLL_MS, signal);
+    signal.throwIfAborted();
+    const leader = await client
+      .call('GET /v1/status/leader', { signal })
+      .catch(() => undefined);
+    if (leader !== undefined && (leader !== '') !== hadLeader) return;
   }
 }
 

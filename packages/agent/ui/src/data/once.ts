@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { reasonOf } from './api';
+import { reasonOf, storedToken } from './api';
 
 /** The result of a request that does not wait for a change. Both fields are undefined until it ends. */
 export interface Once<T> {
@@ -22,7 +22,7 @@ export function useOnce<T>(read: (signal: AbortSignal) => Promise<T>, version = 
       (error: Error) => end.signal.aborted || setResult({ error }),
     );
     return () => end.abort();
-  }, [version]);
+  }, [version, storedToken()]);
   return result;
 }
 

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { mayLeave } from './unsaved';
+import { hasUnsaved, mayLeave } from './unsaved';
 
 const SEARCH = '?search=';
 
@@ -16,6 +16,11 @@ export interface Place {
  */
 export function linkTo(view: string, name = '', search = ''): string {
   return withSearch(name === '' ? `#/${view}` : `#/${view}/${encodeURIComponent(name)}`, search);
+}
+
+/** The URL of the page of one change in the history of a global entry. */
+export function revisionLink(entry: string, revision: number): string {
+  return `${linkTo('revision', String(revision))}/${encodeURIComponent(entry)}`;
 }
 
 /** The URL of the page of an instance, whose id is unique only on its node. */
@@ -57,12 +62,18 @@ export function placeOf(hash: string): Place {
   return { view, name: decoded(rest.join('/')) };
 }
 
-/** The place that the page's URL points to. A page with unsaved edits stays if the user says so. */
-export function usePlace(): Place {
+/**
+ * The place that the page's URL points to. A page with unsaved edits stays if the user says so.
+ *
+ * @param onLogIn - called in place of a question if a link would lead from such a page to the login.
+ */
+export function usePlace(onLogIn: () => void): Place {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
     const turn = ({ oldURL }: HashChangeEvent): void => {
-      if (!mayLeave()) {
+      const isLogIn = hasUnsaved() && placeOf(location.hash).view === 'log-in';
+      if (isLogIn) onLogIn();
+      if (isLogIn || !mayLeave()) {
         // The event cannot be canceled. Replacing the entry would, after Back, erase the page before.
         history.pushState(null, '', oldURL);
         return;

@@ -1,15 +1,17 @@
 import { useLayoutEffect } from 'preact/hooks';
 
-/** One entry for each editor that holds unsaved edits. */
-const editors = new Set<object>();
+const EDITS_QUESTION = 'Leave this page, and discard your unsaved edits?';
+
+/** One entry for each part of the page that holds something unsaved. */
+const editors = new Set<{ readonly question: string }>();
 
 /**
  * Makes the interface ask before it leaves the page, as the browser does before a reload.
  *
  * @returns a function that ends this.
  */
-export function guardEdits(): () => void {
-  const editor = {};
+export function guardEdits(question = EDITS_QUESTION): () => void {
+  const editor = { question };
   const ask = (event: Event): void => {
     if (editors.has(editor)) event.preventDefault();
   };
@@ -22,13 +24,18 @@ export function guardEdits(): () => void {
 }
 
 /** Guards the edits of a component while `isUnsaved` holds. */
-export function useUnsaved(isUnsaved: boolean): void {
-  useLayoutEffect(() => (isUnsaved ? guardEdits() : undefined), [isUnsaved]);
+export function useUnsaved(isUnsaved: boolean, question?: string): void {
+  useLayoutEffect(() => (isUnsaved ? guardEdits(question) : undefined), [isUnsaved, question]);
+}
+
+export function hasUnsaved(): boolean {
+  return editors.size > 0;
 }
 
 /** Whether the page may be replaced. If it has unsaved edits, the user decides. */
 export function mayLeave(): boolean {
-  return editors.size === 0 || confirm('Leave this page, and discard your unsaved edits?');
+  const [editor] = editors;
+  return editor === undefined || confirm(editor.question);
 }
 
 /** Opens a link of the interface without asking, because the edits have just been saved. */

@@ -3,23 +3,38 @@ import type { ComponentChildren, JSX } from 'preact';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
-import { linkTo } from '../data/place';
-import { momentOf } from '../data/words';
+import { linkTo, revisionLink } from '../data/place';
+import { countOf, momentOf } from '../data/words';
 import { Difference } from '../keys/difference-list';
 import { IfWritable, useObstacle } from '../keys/if-writable';
 import { isGlobal } from '../keys/key-value';
 import { Confirmed, Problem } from '../parts/controls';
+import { IfAllowed } from '../parts/if-allowed';
 import { Empty, Head } from '../parts/page';
-import { linesOf, planOf } from './revisions';
+import { linesOf, permissionsFor, planOf } from './revisions';
 
-/** The page of the revisions of one global entry, which is named as for `konsul global history`. */
-export function History({ name }: { readonly name: string }): JSX.Element {
+/** The page of one change. `name` is the number of its revision, a slash, and the entry. */
+export function OneChange({ name }: { readonly name: string }): JSX.Element {
+  const [number, ...entry] = name.split('/');
+  return <History name={entry.join('/')} chosen={Number(number)} />;
+}
+
+interface HistoryProps {
+  /** As for `konsul global history`. */
+  readonly name: string;
+  /** The only revision to show. */
+  readonly chosen?: number;
+}
+
+/** The page of the revisions of one global entry. */
+export function History({ name, chosen }: HistoryProps): JSX.Element {
   const live = useLive('GET /v1/global/history/*entry', {
     params: { entry: name },
     query: { stale: true },
   });
   const revisions = live.value ?? [];
   const [current] = revisions;
+  const shown = revisions.filter(({ Revision }) => chosen === undefined || Revision === chosen);
   const title = current?.Entry?.['Name'] || current?.Entry?.['Description'];
   const before = ({ Revision }: api.GlobalRevision): api.GlobalRevision | undefined =>
     revisions.find((one) => one.Revision === Revision - 1);
@@ -34,14 +49,30 @@ export function History({ name }: { readonly name: string }): JSX.Element {
           Only a federation keeps a history, unless global_data.history is off.
         </Empty>
       )}
-      {current !== undefined && (
-        <Revision revision={current} before={before(current)}>
-          <Undo current={current} wanted={before(current)} />
-        </Revision>
+      {current !== undefined && chosen !== undefined && (
+        <p>
+          {current.Revision > chosen &&
+            `${countOf(current.Revision - chosen, 'change')} came after this one. `}
+          <a href={linkTo('history', name)}>Show all revisions</a>
+        </p>
       )}
-      {revisions.slice(1).map((one) => (
-        <Revision key={one.Revision} revision={one} before={before(one)} />
-      ))}
+      {current !== undefined && shown.length === 0 && (
+        <Empty>The history does not hold revision {chosen}. It keeps only the last changes.</Empty>
+      )}
+      {current !== undefined &&
+        shown.map((one) => (
+          <Revision key={one.Revision} revision={one} before={before(one)}>
+            {one === shown[0] ? (
+              <Undo current={current} wanted={before(one)} />
+            ) : (
+              before(one) && (
+                <p>
+                  <a href={revisionLink(name, one.Revision)}>Undo from here</a>
+                </p>
+              )
+            )}
+          </Revision>
+        ))}
     </>
   );
 }
@@ -76,7 +107,13 @@ function Undo({
   );
   return (
     <>
-      {isGlobal(current.Key) ? <IfKeyWritable name={current.Key}>{button}</IfKeyWritable> : button}
+      {isGlobal(current.Key) ? (
+        <IfKeyWritable name={current.Key}>{button}</IfKeyWritable>
+      ) : (
+        <IfAllowed needs={permissionsFor(current.Key)} to="undo this change">
+          {button}
+        </IfAllowed>
+      )}
       <Problem action={action} />
     </>
   );

@@ -1,5 +1,6 @@
 import type * as api from '@konsul/client/api';
-import { sizeOf } from '../data/words';
+import { type Permission, toWrite, toWriteEntry } from '../data/permissions';
+import { countOf, sizeOf } from '../data/words';
 import { bytesOf, textOf } from '../keys/key-value';
 
 /** The name under which the history knows the subject of a change; undefined if it keeps none. */
@@ -7,6 +8,13 @@ export function entryOf({ Kind, Subject, Service, Detail }: api.UiChange): strin
   if (Kind === 'key') return Subject;
   if (Kind === 'entry') return `config-entry/${Subject}/${Service}`;
   return ['policy', 'role', 'token'].includes(Kind) ? `acl-${Kind}/${Detail}` : undefined;
+}
+
+/** The permissions that the undo of a config entry, policy, role or token needs. */
+export function permissionsFor(entry: string): readonly Permission[] {
+  const [type = '', ...name] = entry.split('/');
+  if (type === 'config-entry') return [toWriteEntry(name.join('/'))];
+  return type.startsWith('acl-') ? [toWrite('acl')] : [];
 }
 
 /** A revision as lines that can be compared; undefined if the history lacks its value. */
@@ -28,6 +36,12 @@ function jsonOf(entry: object): string {
 
 /** The consequences of restoring a revision, in words. */
 export function planOf(current: api.GlobalRevision, wanted: api.GlobalRevision): string {
+  const laterCount = current.Revision - wanted.Revision - 1;
+  const loss = laterCount > 0 ? ` It also discards ${countOf(laterCount, 'later change')}.` : '';
+  return effectOf(current, wanted) + loss;
+}
+
+function effectOf(current: api.GlobalRevision, wanted: api.GlobalRevision): string {
   const { Key, State } = current;
   if (wanted.State === 'absent') return `This deletes ${Key} in every datacenter.`;
   const plan = `This restores revision ${wanted.Revision} of ${Key} in every datacenter.`;

@@ -4,7 +4,7 @@ import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
 import { countOf } from '../data/words';
 import { Problem, Question } from '../parts/controls';
-import { countKeys, deleteFolder } from './folder-keys';
+import { deleteFolder, type FolderKeys, readFolder } from './folder-keys';
 import { IfWritable, useObstacle } from './if-writable';
 import { isGlobal } from './key-value';
 
@@ -12,9 +12,9 @@ import { isGlobal } from './key-value';
 export function DeleteFolder({ folder }: { readonly folder: string }): JSX.Element {
   const obstacle = useObstacle(folder, 'write-prefix');
   const action = useAction();
-  const [count, setCount] = useState<number>();
-  const ask = (): Promise<void> => action.run(async () => setCount(await countKeys(folder)));
-  const remove = (confirmed: number): Promise<void> =>
+  const [shown, setShown] = useState<FolderKeys>();
+  const ask = (): Promise<void> => action.run(async () => setShown(await readFolder(folder)));
+  const remove = (confirmed: FolderKeys): Promise<void> =>
     action.run(async () => {
       const rolloutId = await deleteFolder(folder, confirmed);
       if (rolloutId !== undefined) location.hash = linkTo('rollouts', rolloutId);
@@ -28,13 +28,13 @@ export function DeleteFolder({ folder }: { readonly folder: string }): JSX.Eleme
         <span role="status">{action.isBusy && 'Waiting for the leader …'}</span>
       </div>
       <Problem action={action} />
-      {count !== undefined && (
+      {shown !== undefined && (
         <Question
           label="Delete folder"
-          onConfirm={() => remove(count)}
-          onClose={() => setCount(undefined)}
+          onConfirm={() => remove(shown)}
+          onClose={() => setShown(undefined)}
         >
-          This deletes {countOf(count, 'key')} below {folder}
+          This deletes {countOf(shown.names.length, 'key')} below {folder}
           {isGlobal(folder) && ' in every datacenter'}. A folder has no undo.
         </Question>
       )}

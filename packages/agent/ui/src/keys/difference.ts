@@ -1,32 +1,42 @@
-/** A line of a text, and whether a change removes, adds or keeps it. */
+import { structuredPatch } from 'diff';
+
+/** A line of a text, and whether a change removes, adds or keeps it. A gap stands for omitted lines. */
 export interface ChangedLine {
-  readonly kind: 'removed' | 'added' | 'same';
+  readonly kind: 'removed' | 'added' | 'same' | 'gap';
   readonly text: string;
 }
 
 /** Unchanged lines that are shown before and after a change. */
 const CONTEXT_COUNT = 2;
+/** The cost of a comparison grows with the square of the changed lines, and an editor makes one at each keystroke. */
+const CHANGED_COUNT_MAX = 1000;
 
-/** The lines between the first and the last difference of two texts, with some lines around them. */
+const KINDS: Readonly<Record<string, ChangedLine['kind']>> = { '-': 'removed', '+': 'added' };
+
+/** The lines that differ between two texts, with some lines around them. */
 export function differenceOf(before: string, after: string): readonly ChangedLine[] {
-  if (before === after) return [];
-  const [old, young] = [linesOf(before), linesOf(after)];
-  let start = 0;
-  while (start < old.length && start < young.length && old[start] === young[start]) start += 1;
-  let end = 0;
-  const endMax = Math.min(old.length, young.length) - start;
-  while (end < endMax && old.at(-1 - end) === young.at(-1 - end)) end += 1;
-  const as = (kind: ChangedLine['kind'], lines: readonly string[]): ChangedLine[] =>
-    lines.map((text) => ({ kind, text }));
-  const behind = old.length - end;
-  return [
-    ...as('same', old.slice(Math.max(0, start - CONTEXT_COUNT), start)),
-    ...as('removed', old.slice(start, behind)),
-    ...as('added', young.slice(start, young.length - end)),
-    ...as('same', old.slice(behind, behind + CONTEXT_COUNT)),
-  ];
+  const patch = structuredPatch('', '', withEnd(before), withEnd(after), '', '', {
+    context: CONTEXT_COUNT,
+    maxEditLength: CHANGED_COUNT_MAX,
+  });
+  if (patch === undefined) {
+    return [
+      { kind: 'gap', text: 'Too many lines differ, so both values are shown whole.' },
+      ...wholeAs('removed', before),
+      ...wholeAs('added', after),
+    ];
+  }
+  return patch.hunks.flatMap(({ lines }, at): ChangedLine[] => [
+    ...(at === 0 ? [] : [{ kind: 'gap', text: '…' } as const]),
+    ...lines.map((line) => ({ kind: KINDS[line.charAt(0)] ?? 'same', text: line.slice(1) })),
+  ]);
 }
 
-function linesOf(text: string): readonly string[] {
-  return text === '' ? [] : text.split('\n');
+/** A patch would have a remark in place of a missing line end. */
+function withEnd(text: string): string {
+  return text === '' ? '' : `${text}\n`;
+}
+
+function wholeAs(kind: ChangedLine['kind'], text: string): readonly ChangedLine[] {
+  return text === '' ? [] : text.split('\n').map((line) => ({ kind, text: line }));
 }

@@ -1,7 +1,9 @@
 import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
+import { useOnce } from '../data/once';
 import { linkTo } from '../data/place';
 import { Confirmed, Problem } from '../parts/controls';
 import { Mark } from '../parts/mark';
@@ -35,6 +37,7 @@ function Key({ name, isNew }: Required<KeyProps>): JSX.Element {
   // write that is based on an outdated value.
   const live = useLive('GET /v1/kv/*key', { params: { key: name }, query: { stale: true } });
   const [pair] = live.value ?? [];
+  const recorded = useRecordedRevision(name, pair);
   return (
     <>
       <FolderPath name={name} />
@@ -42,7 +45,7 @@ function Key({ name, isNew }: Required<KeyProps>): JSX.Element {
         {isGlobal(name) && (
           <>
             This key is global: a change reaches every datacenter.{' '}
-            <a href={linkTo('history', name)}>History and undo</a>
+            {recorded && <a href={linkTo('history', name)}>History and undo</a>}
           </>
         )}
       </Head>
@@ -54,21 +57,48 @@ function Key({ name, isNew }: Required<KeyProps>): JSX.Element {
           Its program may not expect a change.
         </p>
       )}
-      {live.asOfMs > 0 && <Value name={name} isNew={isNew} present={pair} />}
+      {live.asOfMs > 0 && (
+        <Value
+          name={name}
+          isNew={isNew}
+          present={pair}
+          isInHistory={recorded?.State === 'present'}
+        />
+      )}
     </>
   );
+}
+
+/** The current revision of a key; undefined unless a history records it, and the token may read that. */
+function useRecordedRevision(
+  name: string,
+  pair: api.KvPair | undefined,
+): api.GlobalRevision | undefined {
+  const { value: [current] = [] } = useOnce(async (signal) => {
+    if (!isGlobal(name)) return undefined;
+    const options = { params: { entry: name }, query: { stale: true }, signal };
+    return await client.find('GET /v1/global/history/*entry', options);
+  }, `${name} ${pair?.ModifyIndex}`);
+  return current?.Recording ? current : undefined;
 }
 
 interface ValueProps extends Required<KeyProps> {
   /** The entry as it is now; undefined if the key does not exist. */
   readonly present: api.KvPair | undefined;
+  /** Whether the history keeps the value after a deletion. */
+  readonly isInHistory: boolean;
 }
 
-function Value({ name, isNew, present }: ValueProps): JSX.Element {
+function Value({ name, isNew, present, isInHistory }: ValueProps): JSX.Element {
   const [draft, setDraft] = useState<Draft | undefined>(
     isNew && present === undefined ? { base: undefined, text: '' } : undefined,
   );
   const [isTaken] = useState(isNew && present !== undefined);
+  const isCreated = isNew && !isTaken && present !== undefined;
+  useEffect(() => {
+    // A reload then shows the key. Unlike a new hash, this keeps the page and its undo.
+    if (isCreated) history.replaceState(null, '', linkTo('keys', name));
+  }, [isCreated]);
   const obstacle = useObstacle(name, 'write');
   const { action, write, undoable, progress } = useWrites(name, present, (step, base) =>
     setDraft((open) => {
@@ -111,7 +141,7 @@ function Value({ name, isNew, present }: ValueProps): JSX.Element {
                   This deletes the key {name}
                   {isGlobal(name) && ' in every datacenter'}. Its page offers an undo until you
                   leave or reload it.
-                  {isGlobal(name) && ' After that, look in the history of the key.'}
+                  {isInHistory && ' After that, look in the history of the key.'}
                 </Confirmed>
               )}
               {undoable !== undefined && (
@@ -124,7 +154,12 @@ function Value({ name, isNew, present }: ValueProps): JSX.Element {
         </>
       ) : (
         <>
-          {obstacle !== undefined && <p class="notice">{obstacle.text}</p>}
+          {obstacle !== undefined && (
+            <p class="notice">
+              {obstacle.text}{' '}
+              {obstacle.isOfToken && <a href={linkTo('log-in')}>Log in with another one</a>}
+            </p>
+          )}
           <DraftEditor
             name={name}
             draft={draft}

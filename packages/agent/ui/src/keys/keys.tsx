@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useOnce, useSettled } from '../data/once';
+import { toWrite, usePermissions } from '../data/permissions';
 import { linkTo } from '../data/place';
 import { countOf, sizeOf } from '../data/words';
 import { Choice, Field, Search } from '../parts/controls';
@@ -12,6 +13,10 @@ import { Empty, Freshness } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
 import { DeleteFolder } from './delete-folder';
 import { FolderPath } from './folder-path';
+import { IfWritable } from './if-writable';
+
+/** A token may still have the permission for some names. */
+const NOT_HERE = { text: 'Your token may not write this folder.', isCertain: false };
 
 /**
  * The keys and folders within the folder `name`, which is empty or ends with a slash. A search covers
@@ -21,6 +26,7 @@ export function Keys({ name: folder }: { readonly name: string }): JSX.Element {
   const [typed, setTyped] = useState('');
   const [isInValues, setInValues] = useState(false);
   const [isCreating, setCreating] = useState(false);
+  const [mayCreate] = usePermissions([toWrite('key', folder)]);
   const sought = useSettled(typed.trim());
   const openFirst = useOpenFirst(typed.trim(), isInValues);
   return (
@@ -33,9 +39,11 @@ export function Keys({ name: folder }: { readonly name: string }): JSX.Element {
         <Search label="Search all keys" value={typed} onChange={setTyped} onEnter={openFirst} />
         <Choice label="Search values, too" isOn={isInValues} onChange={setInValues} />
         {!isCreating && (
-          <button class="main" type="button" onClick={() => setCreating(true)}>
-            New key
-          </button>
+          <IfWritable obstacle={mayCreate ? undefined : NOT_HERE}>
+            <button class="main" type="button" onClick={() => setCreating(true)}>
+              New key
+            </button>
+          </IfWritable>
         )}
       </div>
       {sought === '' ? (
@@ -148,7 +156,7 @@ function Folder({ folder }: { readonly folder: string }): JSX.Element {
       <Freshness live={live} />
       {live.asOfMs > 0 && counts.length === 0 && (
         <Empty command={`konsul kv put ${folder || 'app/'}greeting hello`}>
-          No keys are visible here. Choose “New key”, or run:
+          No keys are visible here. To create one, run:
         </Empty>
       )}
       {counts.length > 0 && (

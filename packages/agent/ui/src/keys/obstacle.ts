@@ -5,8 +5,10 @@ import { textOf } from './key-value';
 /** A reason why the servers would refuse a change. */
 export interface Obstacle {
   readonly text: string;
-  /** False if the only evidence is a mirror's status key, which anybody may have copied there. */
+  /** False if the change may still succeed: anybody may have copied a mirror's status key, for example. */
   readonly isCertain: boolean;
+  /** Whether another token may make the change. */
+  readonly isOfToken?: boolean;
 }
 
 /** `write-prefix` stands for the deletion of a whole folder. */
@@ -37,7 +39,7 @@ export async function obstacleOf(
     .catch(() => []);
   if (write?.Allow === false) {
     const subject = access === 'write' ? 'this key' : 'all keys of this folder';
-    return { text: `Your token may not change ${subject}.`, isCertain: true };
+    return { text: `Your token may not change ${subject}.`, isCertain: true, isOfToken: true };
   }
   if (folders.length === 0) return undefined;
   const readable = folders.filter((_, at) => reads[at]?.Allow);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { countKeys, deleteFolder } from './folder-keys';
+import { deleteFolder, readFolder } from './folder-keys';
 import { type Access, type Obstacle, obstacleOf } from './obstacle';
 
 const AUTHORIZE = 'POST internal/acl/authorize';
@@ -31,17 +31,19 @@ beforeEach(() => {
 
 afterEach(() => vi.unstubAllGlobals());
 
-test('a folder is deleted only if it has not grown since the question', async () => {
+test('a folder is deleted only if it has not changed since the question', async () => {
   serve({ 'GET kv/app/': ['app/a', 'app/b/c'], 'DELETE kv/app/': true });
-  await expect(deleteFolder('app/', 1)).rejects.toThrow('has grown to 2 keys');
+  await expect(deleteFolder('app/', { names: ['app/a'], index: '7' })).rejects.toThrow(
+    'has changed',
+  );
   expect(requests).not.toContain('DELETE kv/app/');
-  await deleteFolder('app/', await countKeys('app/'));
+  await deleteFolder('app/', await readFolder('app/'));
   expect(requests).toContain('DELETE kv/app/');
 });
 
 test('the folder to which the agent redirects is neither counted nor deleted', async () => {
   serve({ 'GET kv/app//': ['app/a'] });
-  await deleteFolder('app//', 1);
+  await deleteFolder('app//', { names: ['app/a'], index: '7' });
   expect(requests).toEqual(['GET kv/app//']);
 });
 

@@ -4,9 +4,11 @@ import { useState } from 'preact/hooks';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
+import { toWrite } from '../data/permissions';
 import { linkTo } from '../data/place';
 import { countOf, matching } from '../data/words';
 import { Confirmed, Problem, Search } from '../parts/controls';
+import { IfAllowed } from '../parts/if-allowed';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
 
@@ -20,15 +22,17 @@ export function Sessions({ name }: { readonly name: string }): JSX.Element {
   const action = useAction();
   const all = live.value ?? [];
   const end = ({ ID, Name, Node, Behavior }: api.SessionEntry): JSX.Element => (
-    <Confirmed
-      label="End"
-      onConfirm={() =>
-        action.run(() => client.call('PUT /v1/session/destroy/*id', { params: { id: ID } }))
-      }
-    >
-      End the session {Name || ID} of {Node}? The keys that it has locked are{' '}
-      {Behavior === 'delete' ? 'deleted' : 'released'}, even if its program still runs.
-    </Confirmed>
+    <IfAllowed needs={[toWrite('session', Node)]}>
+      <Confirmed
+        label="End"
+        onConfirm={() =>
+          action.run(() => client.call('PUT /v1/session/destroy/*id', { params: { id: ID } }))
+        }
+      >
+        End the session {Name || ID} of {Node}? The keys that it has locked are{' '}
+        {Behavior === 'delete' ? 'deleted' : 'released'}, even if its program still runs.
+      </Confirmed>
+    </IfAllowed>
   );
   return (
     <>

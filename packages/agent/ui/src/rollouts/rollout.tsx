@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
+import { type Permission, toWrite, toWriteEntry, usePermissions } from '../data/permissions';
 import { momentOf } from '../data/words';
 import { Difference } from '../keys/difference-list';
 import { textOf } from '../keys/key-value';
@@ -59,6 +60,13 @@ function Steering({ rollout }: { readonly rollout: api.Rollout }): JSX.Element {
   const steer = (verb: 'pause' | 'continue' | 'abort') => () =>
     action.run(() => client.call(`PUT /v1/rollout/:id/${verb}`, { params: { id: rollout.ID } }));
   const isPaused = rollout.State === 'paused';
+  const [isOperator, ...ofItems] = usePermissions([
+    toWrite('operator'),
+    ...rollout.Changes.flatMap(permissionsFor),
+  ]);
+  // A revert writes the items, so the permission of an operator is not enough for it.
+  if (!ofItems.every(Boolean) && !(isOperator && isActive(rollout)))
+    return <p class="small">Your token may not change this rollout.</p>;
   return (
     <div class="actions">
       {isActive(rollout) && (
@@ -80,6 +88,12 @@ function Steering({ rollout }: { readonly rollout: api.Rollout }): JSX.Element {
       <Problem action={action} />
     </div>
   );
+}
+
+function permissionsFor({ Kind, Name }: api.RolloutChange): readonly Permission[] {
+  if (Kind === undefined) return [];
+  if (Kind === 'key') return [toWrite('key', Name)];
+  return [Kind === 'config-entry' ? toWriteEntry(Name) : toWrite('acl')];
 }
 
 function OneChange({ change }: { readonly change: api.RolloutChange }): JSX.Element {
