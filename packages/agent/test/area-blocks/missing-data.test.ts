@@ -114,22 +114,21 @@ describe('an emptied hub', () => {
   test('ends the answers that it gave before it knew of its loss', () =>
     inSites(
       {
-        acl: false,
         datacenters: ['dc1', 'dc2'],
         config: ({ datacenter }) =>
           datacenter === 'dc1' ? `primary_datacenter = ""\n${HUB}` : SPOKE,
       },
       async (sites) => {
         const { dc1, until } = sites;
-        await until(async () => (await dc1.ask('GET kv/a?dc=dc2')).status === 404);
+        await until(async () => (await dc1.ask('GET kv/a')).status === 404);
         await sites.run('dc1', 'datacenter federate -primary=dc1 -yes');
         await sites.untilMembers('dc1', 'dc2');
         const heal = sites.cutOff('dc1');
         await sites.rebuild('dc1-server1');
-        await sites.leaderOf('dc1');
+        await sites.federation.sleep(60_000);
         await expectStatus(dc1, ['kv/global/a'], 404);
         await expectStatus(dc1, ['kv/global/a'], 404);
-        const waiting = dc1.ask('GET kv/global/a?index=1000&wait=5m');
+        const waiting = dc1.ask('GET kv/global/a?index=1000&wait=90s');
         heal();
         expect((await waiting).status).toBe(503);
         await expectStatus(dc1, ['kv/global/a'], 503);
