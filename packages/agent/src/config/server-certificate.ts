@@ -32,7 +32,10 @@ export function checkSuppliedCertificates(
     ...(listener.certFile === issued?.certFile && { certFile: undefined }),
     ...(listener.keyFile === issued?.keyFile && { keyFile: undefined }),
   });
-  const [internalRpc, https] = [supplied(tls.internalRpc), supplied(tls.https)];
+  const internalRpc = supplied(tls.internalRpc);
+  // Beside a security file, the start checks the files of HTTPS, which may be mounted only then.
+  const noFiles = { caFile: undefined, caPath: undefined, certFile: undefined, keyFile: undefined };
+  const https = security ? { ...tls.https, ...noFiles } : tls.https;
   const { cert, ca } = checkCertificateFiles({ ...tls, internalRpc, https }, host, findings);
   if (!isServer || cert === undefined || !isSound(cert)) return;
   // A server that bootstraps alone works without peers, so it may keep its certificate.

@@ -5,6 +5,7 @@ import { systemClock } from '@konsul/runtime';
 import { afterEach } from 'vitest';
 import type { IssuedCertificate } from '../../../../test/support/certificate-authority.js';
 import { type AgentPorts, agentPorts, portsBlock } from '../../../../test/support/free-port.js';
+import type { AgentConfig } from '../../src/config/agent-config.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { type Agent, startAgent } from '../../src/index.js';
 import { createAgentLogger } from '../../src/telemetry/agent-logger.js';
@@ -29,6 +30,8 @@ export interface AgentSpec {
   /** A server whose cluster this one joins. Default: a server founds a cluster of its own. */
   readonly joins?: TestAgent;
   readonly hcl?: string;
+  /** Replaces settings after their validation, as a hostile agent would. */
+  readonly unchecked?: Partial<AgentConfig>;
   /** Gives the further settings that a reload finds. */
   readonly reloadedHcl?: () => string;
 }
@@ -96,7 +99,7 @@ export async function start(spec: AgentSpec = {}): Promise<TestAgent> {
     ['data-dir', [spec.directory ?? (await temporaryDirectory())]],
   ] as [string, string[]][]);
   const hcl = [portsBlock(ports), spec.hcl ?? ''];
-  const config = await loadConfig({ flags, hcl });
+  const config = { ...(await loadConfig({ flags, hcl })), ...spec.unchecked };
   const write = (line: string): void => void lines.push(line);
   const logger = createAgentLogger({ clock: systemClock, level: 'debug', isJson: false, write });
   const { reloadedHcl } = spec;

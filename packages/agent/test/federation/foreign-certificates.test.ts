@@ -101,9 +101,11 @@ describe('a server with the certificate of another datacenter', () => {
     expect(await other.put(`/v1/agent/join/${honest.at('serf_wan')}?wan=1`)).toMatchObject({
       status: 200,
     });
-    // Start the server without `-bootstrap`, so that it does not create a cluster of its own.
-    const hcl = `server = true\nretry_join = ["${honest.at('serf_lan')}"]\n${IMPATIENT}`;
-    const foreign = await serverWith('dc2', { name: 'node-6', isClient: true, hcl });
+    // Validation passes this certificate only with `-bootstrap`, but the server must not create a
+    // cluster of its own.
+    const hcl = `retry_join = ["${honest.at('serf_lan')}"]\n${IMPATIENT}`;
+    const unchecked = { isBootstrap: false };
+    const foreign = await serverWith('dc2', { name: 'node-6', hcl, unchecked });
     await eventually(() =>
       expect(honest.log()).toMatch(/WARN.*does not prove it: name=node-6.*DNS:server\.dc2\.consul/),
     );

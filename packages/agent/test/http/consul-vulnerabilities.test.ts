@@ -143,6 +143,11 @@ test('CVE-2022-3920: the lists of the web interface hide services from a token',
   }
 });
 
+test('a new policy cannot turn a deny into a write by a repeated key', async () => {
+  const policy = { Name: 'twice', Rules: 'acl = "deny"\nacl = "write"' };
+  expect(await (await call(agent.token, 'PUT acl/policy', policy)).text()).toContain('given twice');
+});
+
 test('the CA takes no RSA key below 2048 bits', async () => {
   const Config = { PrivateKeyType: 'rsa', PrivateKeyBits: 1024 };
   const answer = await call(agent.token, 'PUT connect/ca/configuration', {
