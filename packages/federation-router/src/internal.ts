@@ -3,8 +3,9 @@
 export type { ForwardFailure } from './core/forwarding.js';
 export { retryDelayMs } from './core/forwarding.js';
 export { LeaderDelayMeter } from './core/leader-delay.js';
+export type { AttemptOutcome } from './core/call-messages.js';
 export * from './index.js';
 export { callDatacenter } from './node/routed-call.js';
-export type { Attempt, AttemptOutcome } from './node/routed-call-options.js';
+export type { Attempt } from './node/routed-call-options.js';
 export { isNotServingError, notServingError } from './node/serving-methods.js';
 export { decodeAdverts, encodeAdverts } from './wire/adverts.js';

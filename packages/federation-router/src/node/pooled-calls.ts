@@ -13,7 +13,7 @@ import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
 import type { RouteFinder, ServingPing } from './route.js';
 import { callDatacenter } from './routed-call.js';
-import type { AttemptOutcome } from './routed-call-options.js';
+import type { AttemptOutcome } from '../core/call-messages.js';
 import {
   isNotServingError,
   LAST_RESORT_PREFIX,

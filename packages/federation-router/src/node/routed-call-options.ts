@@ -1,18 +1,7 @@
 import type { CancelSignal, Clock } from '@konsul/runtime';
+import type { AttemptOutcome } from '../core/call-messages.js';
 import type { RouterServer } from '../core/router-server.js';
 import type { RouteFinder } from './route.js';
-
-/** Tells what a failed attempt means for the call. */
-export type AttemptOutcome =
-  /**
-   * The error is the outcome of the call: the server answered with it, or another server would not
-   * help.
-   */
-  | 'answered'
-  /** The attempt has certainly not run, so the call goes to another server. */
-  | 'not-run'
-  /** The attempt may have run. The call goes to another server only if it is repeatable. */
-  | 'may-have-run';
 
 /** The part of one attempt that `send` needs. */
 export interface Attempt {

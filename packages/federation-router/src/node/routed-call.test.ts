@@ -3,7 +3,8 @@ import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
 import { createFederationRouter, type FederationRouter, isRouterError } from '../index.js';
 import { callDatacenter } from './routed-call.js';
-import type { Attempt, AttemptOutcome, RoutedCallOptions } from './routed-call-options.js';
+import type { AttemptOutcome } from '../core/call-messages.js';
+import type { Attempt, RoutedCallOptions } from './routed-call-options.js';
 
 /** The behaviour of a server towards calls and pings. */
 type Manner = 'answers' | 'refuses' | 'fails' | 'is silent' | 'thinks';
@@ -325,6 +326,37 @@ describe('a long call whose server falls silent', () => {
     endPing?.(true);
     await runUntil(7900);
     expect(seen.sends).toEqual(['s1 at 0 s', 's2 at 7 s', 's1 at 7 s']);
+  });
+
+  test('leaves the others alone once its second silent server has recovered', async () => {
+    const { seen, runUntil, datacenter } = waitingAtSilentServer('thinks', 'fails');
+    const { manners, openPings } = datacenter;
+    await runUntil(10_000);
+    const deadPingCount = openPings.length;
+    manners.set('s2', 'is silent');
+    await runUntil(13_500);
+    manners.set('s2', 'thinks');
+    for (const end of openPings.splice(deadPingCount)) end(true);
+    await runUntil(13_600);
+    expect(seen.sends.slice(0, 3)).toEqual(['s1 at 0 s', 's2 at 7 s', 's3 at 11 s']);
+    seen.sends.length = 0;
+    await runUntil(60_000);
+    expect(seen.sends).toEqual([]);
+  });
+
+  test('reaches a fourth server when three have fallen silent', async () => {
+    const others = Array<Manner>(4).fill('thinks');
+    const { seen, runUntil, datacenter } = waitingAtSilentServer(...others);
+    const holders = () => seen.sends.map((send) => send.slice(0, 2));
+    for (const untilMs of [10_000, 15_000]) {
+      await runUntil(untilMs);
+      for (const name of holders()) datacenter.manners.set(name, 'is silent');
+    }
+    await runUntil(60_000);
+    expect(holders().map((name) => datacenter.manners.get(name))).toEqual([
+      ...Array(3).fill('is silent'),
+      'thinks',
+    ]);
   });
 
   test('tries no further server while another one holds it', async () => {
