@@ -1,9 +1,9 @@
 // The parts of Node that write files without the binding `fs`.
 import process from 'node:process';
 import { binding, realProcess } from '../node-apis/internals.js';
+import { loadQuietly } from '../node-apis/load-quietly.js';
 import type { NodeProcess } from '../node-apis/node-process.js';
 import type { Patches } from '../node-apis/patches.js';
-import { builtin } from '../node-apis/real-io.js';
 import { realModule } from '../programs/real-node.js';
 import { filesOf } from './process-files.js';
 import { patchSqlite } from './sqlite.js';
@@ -53,17 +53,4 @@ export function patchOtherWriters(patches: Patches): void {
 function dropAtClose(node: NodeProcess, event: string | symbol, listener: () => void): void {
   if (/^(exit$|beforeExit$|SIG)/.test(String(event)))
     node.cleanups.add(() => realProcess.off(event, listener));
-}
-
-/** Undefined if this Node lacks the module. The test has not asked for it, so it gets no warning about it. */
-function loadQuietly(path: string): object | undefined {
-  const { emitWarning } = realProcess;
-  realProcess.emitWarning = () => undefined;
-  try {
-    return builtin(path);
-  } catch {
-    return undefined;
-  } finally {
-    realProcess.emitWarning = emitWarning;
-  }
 }

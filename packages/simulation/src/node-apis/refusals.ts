@@ -1,4 +1,6 @@
+import { constructInNodes } from '../files/with-files.js';
 import { longStack } from './internals.js';
+import { loadQuietly } from './load-quietly.js';
 import { currentProcess, type NodeProcess } from './node-process.js';
 import type { Patches } from './patches.js';
 import { isProbe, probeProcess } from './process-probe.js';
@@ -31,6 +33,22 @@ export function patchRefusals(patches: Patches): void {
   const locks = Object.getPrototypeOf(builtin('worker_threads.locks'));
   for (const name of ['request', 'query'])
     patches.inNodes(locks, name, ({ node }) => node.refuse(`navigator.locks.${name}`));
+  refuseForeignFunctions(patches);
+}
+
+/** A function of a native library could do anything on the real machine. */
+function refuseForeignFunctions(patches: Patches): void {
+  const ffi = loadQuietly('ffi');
+  if (ffi === undefined) return;
+  const { prototype } = Reflect.get(ffi, 'DynamicLibrary');
+  const calls = [
+    [ffi, ['dlopen', 'dlsym', 'getCurrentEventLoop']],
+    [prototype, Object.getOwnPropertyNames(prototype).filter((name) => /^(get|to|register)/.test(name))],
+  ] as const;
+  for (const [owner, names] of calls)
+    for (const name of names)
+      patches.inNodes(owner, name, ({ node }) => node.refuse(`${name} of node:ffi`));
+  constructInNodes(patches, ffi, 'DynamicLibrary', (node) => node.refuse('DynamicLibrary of node:ffi'));
 }
 
 /** Fails a node that has started real work past the patches, through a function that was taken earlier. */

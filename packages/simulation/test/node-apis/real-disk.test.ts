@@ -195,6 +195,55 @@ it.each<[string, (path: string) => unknown]>([
   await expectRefusal(`${name} is not simulated`, () => call(path));
 });
 
+describe('node:ffi', () => {
+  const ffi = () => require('node:ffi');
+  const getpid = { getpid: { arguments: [], return: 'int32' } };
+
+  it.each<[string, () => unknown]>([
+    ['dlopen of node:ffi', () => ffi().dlopen(null, getpid)],
+    ['DynamicLibrary of node:ffi', () => new (ffi().DynamicLibrary)(null)],
+  ])('%s is refused', (name, call) => expectRefusal(`${name} is not simulated`, call));
+
+  it('is refused in a program, whatever it catches', async () => {
+    const main = writeProgram({
+      'main.mjs': `import { dlopen } from 'node:ffi'; try { dlopen(null); } catch {}`,
+    });
+    const run = async (world = emptyWorld()) => {
+      world.addProgram('a', main);
+      await world.runAsync(10);
+    };
+    await expect(run()).rejects.toThrow('dlopen of node:ffi is not simulated');
+  });
+
+  it('works for the test, whose library gives a node no function', async () => {
+    const world = withFiles();
+    using opened = ffi().dlopen(null, getpid);
+    expect(opened.functions.getpid()).toBe(process.pid);
+    void world.runIn('a', async () => opened.lib.getFunctions(getpid)).catch(String);
+    await expect(world.runAsync(10)).rejects.toThrow('getFunctions of node:ffi');
+  });
+});
+
+it('a ZIP entry has the node’s date, unless it is given one', async () => {
+  const { ZipBuffer, ZipEntry, createZipArchiveSync } = require('node:zlib');
+  const [bytes, modified] = [Buffer.from('text'), new Date(2001, 1, 3)];
+  const world = withFiles();
+  await world.runAsync(5_000);
+  const { dates, nowMs } = await inNode(world, 'a', async () => {
+    const archive = new ZipBuffer(Buffer.concat([...createZipArchiveSync([])]));
+    const entries = [
+      ZipEntry.createSync('a', bytes, { modified }),
+      ZipEntry.createSync('a', bytes, { comment: 'c', modified: undefined }),
+      ZipEntry.createSymlink('a', 'b'),
+      ZipEntry.createStream('a', (async function* () {})()),
+      archive.addSync('b', bytes),
+      await ZipEntry.create('a', bytes),
+    ];
+    return { dates: entries.map((entry) => entry.modified.getTime()), nowMs: Date.now() };
+  });
+  expect(dates).toEqual([modified.getTime(), ...Array(5).fill(nowMs - (nowMs % 2_000))]);
+});
+
 it('the compile cache says that it is disabled', () => {
   const path = `${guardedFolder()}/cache`;
   const world = withFiles();
