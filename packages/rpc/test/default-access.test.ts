@@ -60,7 +60,7 @@ test.each(['0.0.0.0', '::', '192.0.2.1', 'db.test', '127.0.0.1.test'])(
   async (host) => {
     const options = { host, port: 0, identity: { nodeName: 'a' } };
     expect(() => createPortListener(options)).toThrow(/INVALID_CONFIG.*tls: false/);
-    const network = { datagram: expect.unreachable, stream: expect.unreachable };
+    const network = { datagram: () => expect.unreachable(), stream: () => expect.unreachable() };
     for (const choice of [{ tls: false }, { tls: await tlsOf('a.test') }, { network }] as const)
       await createPortListener({ ...options, ...choice }).close();
   },
