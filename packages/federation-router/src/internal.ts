@@ -1,9 +1,9 @@
 // For Konsul's other packages. Any release may change these names.
 
+export type { AttemptOutcome } from './core/call-messages.js';
 export type { ForwardFailure } from './core/forwarding.js';
 export { retryDelayMs } from './core/forwarding.js';
 export { LeaderDelayMeter } from './core/leader-delay.js';
-export type { AttemptOutcome } from './core/call-messages.js';
 export * from './index.js';
 export { callDatacenter } from './node/routed-call.js';
 export type { Attempt } from './node/routed-call-options.js';

@@ -59,7 +59,8 @@ class Call {
     const { wait, onPing } = running;
     if (onPing !== undefined && !isSilent) {
       running.onPing = undefined;
-      return this.#step(onPing);
+      this.#step(onPing);
+      return;
     }
     if (wait === undefined || wait.atMs > this.#nowMs || (wait.isWatch && !isSilent)) return;
     running.wait = undefined;
@@ -76,7 +77,9 @@ class Call {
       const route = this.manners.findIndex((_, server) => !this.#core.isTried(`${server}`));
       const target = { route, place: `${route}` };
       this.#step(
-        route < 0 ? { type: 'not-found', error: 1 } : { type: 'found', target, isLastResort: false },
+        route < 0
+          ? { type: 'not-found', error: 1 }
+          : { type: 'found', target, isLastResort: false },
       );
     } else if (effect.type === 'send') this.#send(effect.id, effect.target.route, effect);
     else if (effect.type === 'retry') {
@@ -99,7 +102,11 @@ class Call {
     if (type === 'close') this.open.delete(id);
   }
 
-  #send(id: number, server: number, { waitMs, isLastResort }: { waitMs: number; isLastResort: boolean }): void {
+  #send(
+    id: number,
+    server: number,
+    { waitMs, isLastResort }: { waitMs: number; isLastResort: boolean },
+  ): void {
     expect(Array.from(this.open.values(), (other) => other.server)).not.toContain(server);
     this.open.set(id, { server, wait: { atMs: this.#nowMs + waitMs, isWatch: false } });
     this.sends.push(server);
@@ -141,7 +148,10 @@ function afterSilentServers(count: number, others: readonly Manner[]): Call {
 }
 
 const silentCount = fc.integer({ min: 1, max: 7 });
-const useless = fc.array(manner.filter((one) => one !== 'holds'), { maxLength: 7, size: 'max' });
+const useless = fc.array(
+  manner.filter((one) => one !== 'holds'),
+  { maxLength: 7, size: 'max' },
+);
 
 test('a read reaches the only healthy server, however many are silent or fail', async () => {
   await fc.assert(

@@ -1,4 +1,10 @@
-import type { AttemptInput, AttemptOutcome, CallEffect, CallInput, Target } from './call-messages.js';
+import type {
+  AttemptInput,
+  AttemptOutcome,
+  CallEffect,
+  CallInput,
+  Target,
+} from './call-messages.js';
 
 /** One round of a call's attempts goes to at most this many servers. */
 const ATTEMPT_COUNT_MAX = 3;
@@ -98,19 +104,25 @@ export class CallCore<Route> {
   #onInput(input: CallInput<Route>): void {
     switch (input.type) {
       case 'start':
-        return this.#emit({ type: 'find' });
+        this.#emit({ type: 'find' });
+        return;
       case 'found':
         // The search may still find a server. A write could not move there, so it lets itself be refused.
-        return this.#send(input.target, this.#isRepeatable && input.isLastResort);
+        this.#send(input.target, this.#isRepeatable && input.isLastResort);
+        return;
       case 'not-found':
-        return this.#onNotFound(input.error);
+        this.#onNotFound(input.error);
+        return;
       case 'retry-due':
-        return this.#onRetryDue();
+        this.#onRetryDue();
+        return;
       case 'answered':
-        return this.#end({ type: 'resolve' }, input.id);
-      default:
-        for (const attempt of this.#open)
-          if (attempt.id === input.id) return this.#onAttemptInput(attempt, input);
+        this.#end({ type: 'resolve' }, input.id);
+        return;
+      default: {
+        const attempt = this.#open.find(({ id }) => id === input.id);
+        if (attempt !== undefined) this.#onAttemptInput(attempt, input);
+      }
     }
   }
 
@@ -123,21 +135,28 @@ export class CallCore<Route> {
         attempt.progressAtMs = this.#nowMs;
         return;
       case 'failed':
-        return this.#onFailed(attempt, input.outcome, input.error);
+        this.#onFailed(attempt, input.outcome, input.error);
+        return;
       case 'refused':
-        return this.#onRefused(attempt);
+        this.#onRefused(attempt);
+        return;
       case 'due':
-        return this.#onDue(attempt, input.servedAtMs);
+        this.#onDue(attempt, input.servedAtMs);
+        return;
       case 'ping-result':
-        return this.#onPingResult(attempt, input.result);
+        this.#onPingResult(attempt, input.result);
+        return;
       case 'silent':
-        return this.#onSilent(attempt);
+        this.#onSilent(attempt);
+        return;
       case 'recovered':
-        return this.#onRecovered(attempt);
+        this.#onRecovered(attempt);
+        return;
       case 'other-serving':
-        return this.#move(attempt, input.target);
+        this.#move(attempt, input.target);
+        return;
       case 'search-result':
-        return this.#leaveRefuser(attempt, input.target);
+        this.#leaveRefuser(attempt, input.target);
     }
   }
 
@@ -171,11 +190,10 @@ export class CallCore<Route> {
   #onNotFound(error: unknown): void {
     if (this.#triedEarlier !== undefined && this.#roundCount < ATTEMPT_COUNT_MAX) {
       this.#triedEarlier = undefined;
-      return this.#emit({ type: 'find' });
-    }
-    if (this.#refuser !== undefined) return this.#send(this.#refuser, true);
-    this.#lastError ??= error;
-    if (this.#open.length === 0) this.#end({ type: 'reject', error: this.#lastError });
+      this.#emit({ type: 'find' });
+    } else if (this.#refuser !== undefined) this.#send(this.#refuser, true);
+    else if (this.#open.length === 0)
+      this.#end({ type: 'reject', error: this.#lastError ?? error });
     else if (this.#open.every(({ state }) => state === 'silent')) this.#pause();
   }
 
@@ -199,8 +217,10 @@ export class CallCore<Route> {
   #onRetryDue(): void {
     if (this.#phase !== 'pausing') return;
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
-    if (this.#open.some(({ progressAtMs }) => progressAtMs > this.#nowMs - STALL_MS))
-      return this.#pause();
+    if (this.#open.some(({ progressAtMs }) => progressAtMs > this.#nowMs - STALL_MS)) {
+      this.#pause();
+      return;
+    }
     this.#phase = 'trying';
     this.#beginRound([...new Set([...(this.#triedEarlier ?? []), ...this.#tried])]);
     this.#emit({ type: 'find' });
@@ -215,8 +235,8 @@ export class CallCore<Route> {
 
   #onDue(attempt: Attempt<Route>, servedAtMs: number): void {
     const { id, state, paceMs } = attempt;
-    if (state === 'refused') return this.#leaveRefuser(attempt, undefined);
-    if (state === 'overdue') return this.#giveUp(attempt);
+    if (state === 'refused') this.#leaveRefuser(attempt, undefined);
+    if (state === 'overdue') this.#giveUp(attempt);
     if ((state !== 'waiting' && state !== 'pinged') || this.#waitsForTransfer(attempt)) return;
     if (state === 'pinged') {
       attempt.state = 'overdue';
@@ -243,8 +263,8 @@ export class CallCore<Route> {
   #onPingResult(attempt: Attempt<Route>, result: 'serving' | 'not-serving' | 'failed'): void {
     const { id, state } = attempt;
     if (state === 'refused' || state === 'watched' || state === 'silent') return;
-    if (result === 'failed') return this.#giveUp(attempt);
-    if (this.#isRepeatable) this.#watch(attempt, this.#nowMs);
+    if (result === 'failed') this.#giveUp(attempt);
+    else if (this.#isRepeatable) this.#watch(attempt, this.#nowMs);
     else this.#hold(attempt);
     // A write that was sent cannot move, but the search spares the next ones this server.
     if (result === 'not-serving') this.#emit({ type: 'find-replacement', id });
@@ -309,13 +329,19 @@ export class CallCore<Route> {
    */
   #giveUp(attempt: Attempt<Route>): void {
     if (this.#waitsForTransfer(attempt)) return;
-    if (attempt.isSent && !this.#isRepeatable) return this.#hold(attempt);
+    if (attempt.isSent && !this.#isRepeatable) {
+      this.#hold(attempt);
+      return;
+    }
     this.#close(attempt, true);
     this.#tryNext();
   }
 
   #onFailed(attempt: Attempt<Route>, outcome: AttemptOutcome, error: unknown): void {
-    if (outcome === 'answered') return this.#end({ type: 'reject', error }, attempt.id);
+    if (outcome === 'answered') {
+      this.#end({ type: 'reject', error }, attempt.id);
+      return;
+    }
     this.#lastError = error;
     this.#emit({ type: 'report-failure', id: attempt.id });
     this.#close(attempt, false);

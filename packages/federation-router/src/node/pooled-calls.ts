@@ -9,11 +9,11 @@ import {
   type TransferOptions,
 } from '@konsul/rpc/internal';
 import { type CancelSignal, type Clock, labelBody, wantsLabels } from '@konsul/runtime/internal';
+import type { AttemptOutcome } from '../core/call-messages.js';
 import type { RouterServer } from '../core/router-server.js';
 import { refuseOption } from '../errors.js';
 import type { RouteFinder, ServingPing } from './route.js';
 import { callDatacenter } from './routed-call.js';
-import type { AttemptOutcome } from '../core/call-messages.js';
 import {
   isNotServingError,
   LAST_RESORT_PREFIX,

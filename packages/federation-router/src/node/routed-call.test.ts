@@ -1,9 +1,9 @@
 import { Cancellation, seededRng } from '@konsul/runtime/internal';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
+import type { AttemptOutcome } from '../core/call-messages.js';
 import { createFederationRouter, type FederationRouter, isRouterError } from '../index.js';
 import { callDatacenter } from './routed-call.js';
-import type { AttemptOutcome } from '../core/call-messages.js';
 import type { Attempt, RoutedCallOptions } from './routed-call-options.js';
 
 /** The behaviour of a server towards calls and pings. */

@@ -1,6 +1,12 @@
 import { type Cancel, Cancellation, type CancelSignal } from '@konsul/runtime/internal';
 import { CallCore } from '../core/call-core.js';
-import type { AttemptEffect, CallEffect, CallInput, SendEffect, Target } from '../core/call-messages.js';
+import type {
+  AttemptEffect,
+  CallEffect,
+  CallInput,
+  SendEffect,
+  Target,
+} from '../core/call-messages.js';
 import { FAR_MS } from '../core/leader-delay.js';
 import type { RouterServer } from '../core/router-server.js';
 import { withSignal } from './attempt-signal.js';
@@ -78,11 +84,14 @@ class RoutedCall<Answer> {
   #execute(effect: CallEffect<Route>, nowMs: number): void {
     switch (effect.type) {
       case 'find':
-        return this.#step(this.#find(), nowMs);
+        this.#step(this.#find(), nowMs);
+        return;
       case 'send':
-        return this.#send(effect, nowMs);
+        this.#send(effect, nowMs);
+        return;
       case 'failover':
-        return this.#options.onFailover?.();
+        this.#options.onFailover?.();
+        return;
       case 'retry': {
         const retry = (): void => this.#step({ type: 'retry-due' });
         this.#cancelRetry?.();
@@ -90,15 +99,18 @@ class RoutedCall<Answer> {
         return;
       }
       case 'cancel-retry':
-        return this.#cancelRetry?.();
+        this.#cancelRetry?.();
+        return;
       case 'resolve':
         this.#signal?.removeEventListener('abort', this.#onAbort);
-        return this.#settle.resolve(this.#answer as Answer);
+        this.#settle.resolve(this.#answer as Answer);
+        return;
       case 'reject':
         this.#signal?.removeEventListener('abort', this.#onAbort);
-        return this.#settle.reject(effect.error);
+        this.#settle.reject(effect.error);
+        return;
       default:
-        return this.#executeAt(this.#open.get(effect.id) as OpenAttempt, effect, nowMs);
+        this.#executeAt(this.#open.get(effect.id) as OpenAttempt, effect, nowMs);
     }
   }
 
@@ -112,13 +124,16 @@ class RoutedCall<Answer> {
         if (effect.cancels) attempt.cancellation.abort();
         return;
       case 'report-failure':
-        return route.reportFailure();
+        route.reportFailure();
+        return;
       case 'find-replacement':
-        return void findReplacement(route).then((other) => this.#offer(id, other));
+        void findReplacement(route).then((other) => this.#offer(id, other));
+        return;
       case 'probe':
-        return void hasRecovered(route, clock).then((isBack) => {
+        void hasRecovered(route, clock).then((isBack) => {
           if (isBack) this.#step({ type: 'recovered', id });
         });
+        return;
       default:
         attempt.cancelTimer?.();
         attempt.cancelTimer = this.#await(attempt, effect, nowMs);

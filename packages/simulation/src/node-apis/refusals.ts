@@ -43,12 +43,17 @@ function refuseForeignFunctions(patches: Patches): void {
   const { prototype } = Reflect.get(ffi, 'DynamicLibrary');
   const calls = [
     [ffi, ['dlopen', 'dlsym', 'getCurrentEventLoop']],
-    [prototype, Object.getOwnPropertyNames(prototype).filter((name) => /^(get|to|register)/.test(name))],
+    [
+      prototype,
+      Object.getOwnPropertyNames(prototype).filter((name) => /^(get|to|register)/.test(name)),
+    ],
   ] as const;
   for (const [owner, names] of calls)
     for (const name of names)
       patches.inNodes(owner, name, ({ node }) => node.refuse(`${name} of node:ffi`));
-  constructInNodes(patches, ffi, 'DynamicLibrary', (node) => node.refuse('DynamicLibrary of node:ffi'));
+  constructInNodes(patches, ffi, 'DynamicLibrary', (node) =>
+    node.refuse('DynamicLibrary of node:ffi'),
+  );
 }
 
 /** Fails a node that has started real work past the patches, through a function that was taken earlier. */
