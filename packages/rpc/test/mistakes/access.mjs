@@ -2,7 +2,7 @@ export const mistakes = [
   {
     name: 'any certificate of the CA opens a stream',
     file: 'node/protocol-stream-transport.ts',
-    text: 'fromDatacenters = dialled',
+    text: 'fromDatacenters = [pool.identity.datacenter]',
     replacement: 'fromDatacenters',
     test: 'test/default-access.test.ts',
   },

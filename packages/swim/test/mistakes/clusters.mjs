@@ -2,7 +2,7 @@ export const mistakes = [
   {
     name: 'a member off loopback starts without a label or a key',
     file: 'node/check-label.ts',
-    text: "transport !== undefined || LOOPBACK.test(bind?.host ?? '')",
+    text: "transport !== undefined || isLoopbackHost(bind?.host ?? '')",
     replacement: 'true',
     test: 'src/node/check-label.test.ts',
   },
