@@ -25,6 +25,15 @@ export function mayCampaign(state: RaftState): boolean {
   return isVoter(state.configurations.at(index - 1).configuration, state.id);
 }
 
+/**
+ * The check for every way to become a candidate or a leader: a won pre-vote, a leader's order to take over, and
+ * a won election. A server that lacks committed entries could be a quorum of the outdated configuration in its
+ * log. It may still ask for pre-votes, which tell the others that the leader is silent.
+ */
+function mayLead(state: RaftState): boolean {
+  return mayCampaign(state) && !state.filling.lacksCommittedEntries;
+}
+
 /** Starts a pre-vote before the election timeout, if this server is a follower that may campaign. */
 export function campaignNow(state: RaftState): void {
   if (state.role.type === 'follower' && mayCampaign(state)) startPreVote(state, 'told-to-campaign');
@@ -40,11 +49,16 @@ export function startPreVote(state: RaftState, reason: RoleChangeReason): void {
   }
 }
 
+/** Begins an election without a pre-vote, on the leader's order. */
+export function takeOver(state: RaftState): void {
+  if (mayLead(state)) startElection(state, { isTransfer: true, reason: 'told-to-campaign' });
+}
+
 /**
  * Begins a real election. The vote requests are sent once the new term and this server's own vote
  * are durable.
  */
-export function startElection(
+function startElection(
   state: RaftState,
   start: { isTransfer: boolean; reason: RoleChangeReason },
 ): void {
@@ -87,9 +101,7 @@ export function countVotes(state: RaftState): void {
   if (role.type !== 'pre-candidate' && role.type !== 'candidate') return;
   const result = voteResult(state.configuration, role.votes);
   if (result === 'pending') return;
-  // Servers that are being filled again can be a quorum of the outdated configuration in their logs.
-  const isOutdated = role.type === 'pre-candidate' && state.lacksCommittedEntries;
-  if (result === 'lost' || isOutdated) {
+  if (result === 'lost' || !mayLead(state)) {
     const reason = role.type === 'candidate' ? 'election-lost' : 'pre-vote-lost';
     becomeFollower(state, { term: state.term, leader: undefined, reason });
     return;

@@ -26,11 +26,11 @@ export function isInDoubt(state: RaftState, nowMs: number): boolean {
   return backoff.isRaised && nowMs >= doubtDeadlineMs(state, role, nowMs);
 }
 
+/** Also judged without a backoff: after a pause, waiting reads can come before the tick that ends the leadership. */
 export function isQuorumLate(state: RaftState, nowMs: number): boolean {
-  const { role, backoff, config } = state;
+  const { role, config } = state;
   if (role.type !== 'leader') return false;
   if (role.doubtSinceMs !== undefined) return true;
-  if (!backoff.isRaised) return false;
   const contactAtMs = Math.max(quorumContactAtMs(state, role, nowMs), state.quietUntilMs);
   return nowMs >= contactAtMs + config.checkQuorumTimeoutMs;
 }

@@ -1,5 +1,4 @@
 import type { MessageRejection } from './effect.js';
-import { isJoint } from './membership.js';
 import type { RaftMessage } from './message.js';
 import type { RaftState } from './raft-state.js';
 
@@ -38,11 +37,6 @@ export function findForeignLeader(
   // keeps leading until the removal is committed, and may need our vote to finish it.
   const isOurs = message.from === state.leader || message.from === state.votedFor;
   if (isThisTerm && isOurs) return undefined;
-  if (!isOnlyVoter(state) || state.lacksCommittedEntries) return undefined;
+  if (!state.isOnlyVoter || state.filling.lacksCommittedEntries) return undefined;
   return message.term > state.term ? 'other-group' : 'stale-leader';
-}
-
-function isOnlyVoter({ configuration, id }: RaftState): boolean {
-  const [voter, ...others] = configuration.voters;
-  return voter?.id === id && others.length === 0 && !isJoint(configuration);
 }

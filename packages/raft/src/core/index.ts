@@ -4,6 +4,7 @@ export type { RaftCoreConfig } from './core-config.js';
 export { defaultCoreConfig } from './core-config.js';
 export type * from './effect.js';
 export type { Entry, EntryKind, HardState, SnapshotMetadata } from './entry.js';
+export type { FillMark } from './filling.js';
 export type * from './input.js';
 export type { Configuration, LearnerAddress, ServerAddress } from './membership.js';
 export type { MembershipChange } from './membership-change.js';

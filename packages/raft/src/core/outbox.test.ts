@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Filling } from './filling.js';
 import { RaftLog } from './log.js';
 import type { AppendResponse, HeartbeatResponse } from './message.js';
 import { Outbox } from './outbox.js';
@@ -11,7 +12,7 @@ function writing(): { outbox: Outbox; log: RaftLog } {
   const outbox = new Outbox({ ...hardState, term: 1 });
   const log = new RaftLog(new TermRuns({ index: 0, term: 0 }, [], 0));
   outbox.noteHardStateChanged(2);
-  outbox.persist({ hardState, log, nowMs: 0 }, false);
+  outbox.persist({ hardState, log, filling: new Filling(log), nowMs: 0 }, false);
   outbox.takeEffects();
   return { outbox, log };
 }

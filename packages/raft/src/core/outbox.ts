@@ -1,6 +1,7 @@
 import { invariant } from '@konsul/runtime/core/internal';
 import type { RaftEffect, RaftNotification } from './effect.js';
 import type { HardState, SnapshotMetadata } from './entry.js';
+import type { Filling } from './filling.js';
 import type { RaftLog } from './log.js';
 import type { AppendResponse, RaftMessage } from './message.js';
 
@@ -27,6 +28,7 @@ interface OpenUnit {
 export interface PersistUnit {
   readonly hardState: HardState;
   readonly log: RaftLog;
+  readonly filling: Filling;
   readonly nowMs: number;
 }
 
@@ -142,6 +144,7 @@ export class Outbox {
     const isCommitMoved = unit.hardState.commitIndex !== this.#writtenHardState.commitIndex;
     if (!mustSync && !(isCommitWanted && isCommitMoved)) return;
     const isHardStateWritten = this.#isHardStateDirty || isCommitMoved;
+    const fillMark = unit.filling.takeMark();
     this.#sequence += 1;
     this.#openUnit = {
       sequence: this.#sequence,
@@ -154,6 +157,7 @@ export class Outbox {
       ...(isHardStateWritten ? { hardState: unit.hardState } : {}),
       entries: unit.log.takeUnwritten(),
       ...(this.#snapshot === undefined ? {} : { snapshot: this.#snapshot }),
+      ...(fillMark === undefined ? {} : { fillMark }),
       mustSync,
     });
     this.#snapshot = undefined;

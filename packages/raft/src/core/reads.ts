@@ -77,6 +77,7 @@ export function releaseConfirmedReads(state: RaftState): void {
     return false;
   });
   if (tokens.length === 0) return;
+  state.filling.noteComplete();
   state.pendingReadCount -= tokens.length;
   state.outbox.emit({ type: 'read-ready', tokens, index });
 }

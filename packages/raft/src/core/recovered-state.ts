@@ -1,4 +1,5 @@
 import type { Entry, HardState, SnapshotMetadata } from './entry.js';
+import type { FillMark } from './filling.js';
 import type { TermRun } from './term-runs.js';
 
 /**
@@ -21,6 +22,8 @@ export interface RecoveredState {
   readonly configurationEntries: readonly Entry[];
   /** The last entry that the state machine has applied already; default: the snapshot's index. */
   readonly appliedIndex?: number;
+  /** The last `fillMark` of a `persist` effect. */
+  readonly fillMark?: FillMark | undefined;
 }
 
 /** The state of a server that has never run. */

@@ -32,7 +32,10 @@ function sendNext(state: RaftState, leader: LeaderRole, progress: Progress): boo
     toIndex: state.log.lastIndex,
     maxBytes: state.config.messageBytesMax,
   };
-  if (range.fromIndex > range.toIndex) return sendAppend(state, { leader, progress, entries: [] });
+  // The first probe may still be on its way, and copies of its entries would queue up on a thin link.
+  const isRepeated = progress.state === 'probe' && progress.hasProbeCarriedEntries;
+  if (isRepeated || range.fromIndex > range.toIndex)
+    return sendAppend(state, { leader, progress, entries: [] });
   const entries = state.log.slice(range);
   if (entries !== undefined) return sendAppend(state, { leader, progress, entries });
   const requestId = state.nextLoadId();
@@ -84,6 +87,7 @@ export function sendAppend(
   });
   if (progress.state === 'probe') {
     progress.isProbeSent = true;
+    progress.hasProbeCarriedEntries ||= entries.length > 0;
     return true;
   }
   progress.sentCommitIndex = Math.max(

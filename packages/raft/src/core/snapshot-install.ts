@@ -49,6 +49,7 @@ export function abandonIncoming(state: RaftState): void {
 export function resetToSnapshot(state: RaftState, incoming: IncomingSnapshot): void {
   const { snapshot } = incoming;
   incoming.stage = 'persisting';
+  state.filling.noteSnapshot(incoming.term, snapshot.index);
   state.log.reset(snapshot.index, snapshot.term);
   state.configurations.reset({
     index: snapshot.configurationIndex,

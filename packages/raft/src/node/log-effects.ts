@@ -1,5 +1,6 @@
 import type { Clock } from '@konsul/runtime';
 import type { LoadEffect, PersistEffect } from '../core/effect.js';
+import type { FillMark } from '../core/filling.js';
 import type { RaftInput } from '../core/input.js';
 import { isRaftError } from '../errors.js';
 import type { LogStore } from '../storage/raft-storage.js';
@@ -8,6 +9,7 @@ export interface LogEffectsParts {
   readonly logStore: LogStore;
   readonly clock: Clock;
   readonly input: (input: RaftInput) => void;
+  readonly saveFillMark: (mark: FillMark) => Promise<void>;
   /** Called when a write has ended, before the core hears of it. */
   readonly onPersisted: (startedAtMs: number) => void;
   readonly onFault: (error: unknown) => void;
@@ -21,10 +23,15 @@ export class LogEffects {
     this.#parts = parts;
   }
 
-  persist({ sequence, hardState, entries, snapshot, mustSync }: PersistEffect): void {
-    const { logStore, clock, input, onPersisted, onFault } = this.#parts;
+  persist({ sequence, hardState, entries, snapshot, fillMark, mustSync }: PersistEffect): void {
+    const { logStore, clock, input, saveFillMark, onPersisted, onFault } = this.#parts;
     const startedAtMs = clock.nowMs();
-    logStore.append({ hardState, entries, reset: snapshot, mustSync }).then(() => {
+    const batch = { hardState, entries, reset: snapshot, mustSync };
+    const writing =
+      fillMark === undefined
+        ? logStore.append(batch)
+        : saveFillMark(fillMark).then(() => logStore.append(batch));
+    writing.then(() => {
       onPersisted(startedAtMs);
       input({ type: 'persisted', sequence });
     }, onFault);

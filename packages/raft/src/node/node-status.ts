@@ -1,4 +1,4 @@
-import type { ServerAddress } from '../core/membership.js';
+import { isVoter, type ServerAddress } from '../core/membership.js';
 import type { RaftStatus } from '../core/status.js';
 import type { RaftNodeStatus } from './raft.js';
 
@@ -7,12 +7,13 @@ export interface DriverFacts {
   readonly isRunning: boolean;
   readonly leader: ServerAddress | undefined;
   readonly applied: { readonly index: number; readonly term: number };
+  readonly fillingPeers: ReadonlySet<string>;
   readonly nowMs: number;
 }
 
 /** The status that a program gets, with ages in place of the core's instants. */
 export function nodeStatusOf(status: RaftStatus, facts: DriverFacts): RaftNodeStatus {
-  const { isRunning, leader, applied, nowMs } = facts;
+  const { isRunning, leader, applied, fillingPeers, nowMs } = facts;
   const { leaderContactAtMs, quietUntilMs } = status;
   // A stopped node reports itself as a follower, whatever its last role was.
   const role = isRunning ? status.role : 'follower';
@@ -34,11 +35,13 @@ export function nodeStatusOf(status: RaftStatus, facts: DriverFacts): RaftNodeSt
     configurationIndex: status.configurationIndex,
     isStorageStalled: status.isStorageStalled === true,
     isDiverged: status.isDiverged === true,
+    lacksCommittedEntries: status.lacksCommittedEntries === true,
     isInDoubt: isRunning && status.isInDoubt === true,
     electionTimeoutMs: status.electionTimeoutMs,
     isQuiet: isRunning && status.isQuiet === true,
     awakeMs: quietUntilMs === undefined ? undefined : Math.max(0, nowMs - quietUntilMs),
     emptiedVoters: status.emptiedVoters ?? [],
+    fillingVoters: [...fillingPeers].filter((id) => isVoter(status.configuration, id)),
     peers: (role === 'leader' ? status.peers : []).map((peer) => ({
       id: peer.id,
       state: peer.state,

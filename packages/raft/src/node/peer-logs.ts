@@ -1,4 +1,5 @@
 import type { Cancel, EventSource } from '@konsul/runtime/internal';
+import type { FillMark } from '../core/filling.js';
 import { allMembers, allVoters, isVoter } from '../core/membership.js';
 import type { RaftEvents } from '../events.js';
 import type { LogState } from '../storage/raft-storage.js';
@@ -6,6 +7,7 @@ import { EmptiedPeerLog } from './emptied-peer-log.js';
 import type { GroupMember } from './group-member.js';
 import type { RaftEnvironment } from './raft-environment.js';
 import type { LogIdentity } from './raft-transport.js';
+import { encodeFillMark, FILL_MARK_KEY } from './saved-fill-mark.js';
 
 type Member = Pick<GroupMember<unknown>, 'isRunning' | 'input' | 'status' | 'reads'>;
 
@@ -25,9 +27,11 @@ const OTHER_SERVERS_MAX = 64;
  * it has accepted the log, so the server then holds all that an earlier log of its id helped to commit.
  */
 export class PeerLogs {
+  /** The peers that were emptied, and have not said yet that they have caught up. */
+  readonly fillingPeers: Set<string> = new Set();
   readonly #environment: RaftEnvironment<unknown>;
   readonly #logId: string | undefined;
-  /** The accepted log of each peer, and this server's own once it has caught up. */
+  /** The accepted log of each peer, and this server's own once it has caught up. Until then, its fill mark. */
   readonly #known: Map<string, string>;
   /** The new log of each emptied peer. */
   readonly #emptied = new Map<string, string>();
@@ -39,6 +43,8 @@ export class PeerLogs {
   #cancelRead: Cancel | undefined;
   #isUnsaved = false;
   #isSaving = false;
+  /** Never rejects. */
+  #lastWrite: Promise<unknown> = Promise.resolve();
 
   constructor(
     environment: RaftEnvironment<unknown>,
@@ -75,10 +81,18 @@ export class PeerLogs {
     return { id, hasCaughtUp: this.#known.get(this.#environment.id) === id };
   }
 
+  /** Unlike the ids of logs, the mark must not be lost, so a failure rejects. */
+  saveFillMark(mark: FillMark): Promise<void> {
+    this.#known.set(FILL_MARK_KEY, encodeFillMark(mark, this.#logId));
+    return this.#write();
+  }
+
   onMet(peer: string, log: LogIdentity | undefined): void {
     const member = this.#member;
     if (member === undefined || peer === this.#environment.id) return;
     const knownId = this.#known.get(peer) ?? log?.id;
+    if (log === undefined || log.hasCaughtUp) this.fillingPeers.delete(peer);
+    else if (log.id !== knownId) this.fillingPeers.add(peer);
     if (log === undefined || log.id === knownId || log.hasCaughtUp) {
       if (this.#emptied.has(peer)) member.input({ type: 'peer-trusted', peer });
       this.#accept(peer, log?.id);
@@ -99,7 +113,9 @@ export class PeerLogs {
   #record(id: string, logId: string): void {
     if (this.#member === undefined) return;
     const members = new Set(allMembers(this.#member.status().configuration).map((one) => one.id));
-    const others = [...this.#known.keys()].filter((known) => !members.has(known));
+    const others = [...this.#known.keys()].filter(
+      (known) => known !== FILL_MARK_KEY && !members.has(known),
+    );
     for (const oldest of others.slice(0, -OTHER_SERVERS_MAX)) this.#known.delete(oldest);
     this.#known.set(id, logId);
     this.#isUnsaved = true;
@@ -113,7 +129,7 @@ export class PeerLogs {
     try {
       while (this.#isUnsaved && this.#member !== undefined) {
         this.#isUnsaved = false;
-        await this.#environment.logStore.saveKnownLogs?.(Object.fromEntries(this.#known));
+        await this.#write();
         this.#log.saved();
       }
     } catch (error) {
@@ -123,6 +139,16 @@ export class PeerLogs {
     } finally {
       this.#isSaving = false;
     }
+  }
+
+  /** The store's calls must not overlap. */
+  #write(): Promise<void> {
+    const { logStore } = this.#environment;
+    const write = this.#lastWrite.then(() =>
+      logStore.saveKnownLogs?.(Object.fromEntries(this.#known)),
+    );
+    this.#lastWrite = write.catch(() => undefined);
+    return write;
   }
 
   #reviewAfter(delayMs: number): void {
@@ -147,7 +173,7 @@ export class PeerLogs {
       !this.#known.has(peer) &&
       !this.#unnamed.has(peer);
     const awaited = allVoters(configuration).filter(
-      (voter) => isUnmet(voter.id) || this.#emptied.has(voter.id),
+      (voter) => isUnmet(voter.id) || this.fillingPeers.has(voter.id),
     );
     for (const voter of awaited) transport.greet(voter.id);
     void this.#catchUp();
@@ -164,6 +190,7 @@ export class PeerLogs {
     if (member?.isRunning !== true || member.status().leader === undefined) return;
     try {
       await member.reads.read(undefined);
+      this.#known.delete(FILL_MARK_KEY);
       if (this.#known.get(id) !== own.id) this.#record(id, own.id);
     } catch {
       if (!member.isRunning) return;

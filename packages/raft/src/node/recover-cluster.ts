@@ -26,7 +26,7 @@ export interface RecoverClusterOptions {
    */
   readonly logStore: LogStore;
   readonly snapshotStore: SnapshotStore;
-  /** The new membership. Preferably name only this server, and add the others once it leads. */
+  /** The new membership. This server must be its only voter; add the others once it leads. */
   readonly configuration: FoundingConfiguration;
   /** Report the findings and change nothing. Default false. */
   readonly isDryRun?: boolean;
@@ -85,6 +85,10 @@ export interface ClusterRecovery {
  */
 const termSkipMax = 2 ** 20;
 
+const SEVERAL_VOTERS =
+  'the new configuration must have one voter. If a majority of the old voters still have their disks, start them without a recovery. ' +
+  'Otherwise compare the servers with isDryRun, recover only one, that with the highest lastTerm and then lastIndex, and add the others with addVoter';
+
 /**
  * Forces a new membership on a group that has lost its quorum, using the log of one surviving
  * server and without asking the others. Entries that the lost servers had acknowledged and this one
@@ -97,8 +101,8 @@ const termSkipMax = 2 ** 20;
  * recovered as the only voter, it leads a separate group, and can join this one only with an empty
  * directory.
  *
- * @throws RaftError INVALID_CONFIG when the configuration is invalid or this server is not a voter
- * of it; REFUSED when there is no log, or this server was not a voter of the old group;
+ * @throws RaftError INVALID_CONFIG when the configuration is invalid or this server is not its
+ * only voter; REFUSED when there is no log, or this server was not a voter of the old group;
  * STORAGE_CORRUPT when the log or the snapshot it needs is damaged; STORAGE_FOREIGN when they do
  * not belong together; STORAGE_LOCKED while the node runs. Nothing is changed in any of these
  * cases.
@@ -112,12 +116,14 @@ export async function recoverCluster(options: RecoverClusterOptions): Promise<Cl
   if (!isVoter(configuration, id)) {
     throw new RaftError('INVALID_CONFIG', `${id} is not a voter of the new configuration`);
   }
+  // The new entry has a new term, so each recovered log would win the votes of longer ones.
+  if (configuration.voters.length > 1) throw new RaftError('INVALID_CONFIG', SEVERAL_VOTERS);
   const log = await logStore.open();
   try {
     const snapshot = await soundSnapshot(log, snapshotStore);
     const recovery = examine({ ...options, configuration }, log, snapshot);
     if (options.isDryRun === true) return recovery;
-    // The operator accepts the losses, so voters of the new configuration may have empty logs.
+    // The operator accepts the losses, so the servers that are added later may have empty logs.
     const ownLogs = Object.entries(log.knownLogs ?? {}).filter(([server]) => server === id);
     await logStore.saveKnownLogs?.(Object.fromEntries(ownLogs));
     const skipped = randomBelow(options.rng ?? createSystemRng(), termSkipMax);

@@ -6,6 +6,7 @@ import type { TermRun } from '../core/term-runs.js';
 import { isRaftError, RaftError } from '../errors.js';
 import type { LogState, SnapshotStore } from '../storage/raft-storage.js';
 import { ownSnapshots } from './own-snapshots.js';
+import { decodeFillMark } from './saved-fill-mark.js';
 import type { StateMachine } from './state-machine.js';
 
 const anyIndex: OptionRule = option.integer(0, Number.MAX_SAFE_INTEGER);
@@ -26,7 +27,8 @@ export interface RecoverNodeOptions {
  */
 export async function recoverNode(options: RecoverNodeOptions): Promise<RecoveredState> {
   const { log, logger } = options;
-  const { repair, logId, knownLogs, ...recovered } = log;
+  const { repair, logId, knownLogs, ...stored } = log;
+  const recovered = { ...stored, fillMark: decodeFillMark(log) };
   if (repair !== undefined)
     logger.warn('the end of the log was torn and has been cut', { ...repair });
   const snapshots = await ownSnapshots(log, options.snapshotStore);

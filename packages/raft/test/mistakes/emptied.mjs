@@ -6,8 +6,8 @@ export const mistakes = [
   {
     name: 'followers do not greet each other',
     file: NODE,
-    text: 'isUnmet(voter.id) || this.#emptied',
-    replacement: 'this.#emptied',
+    text: 'isUnmet(voter.id) || ',
+    replacement: '',
     test: SAFETY,
   },
   {
@@ -104,14 +104,14 @@ export const mistakes = [
   {
     name: 'refilled servers elect a leader in an outdated configuration',
     file: 'core/campaign.ts',
-    text: ' || isOutdated',
+    text: ' || !mayLead(state)',
     replacement: '',
     test: SAFETY,
   },
   {
     name: 'a refilled founder refuses a new leader',
     file: 'core/foreign-leader.ts',
-    text: ' || state.lacksCommittedEntries',
+    text: ' || state.filling.lacksCommittedEntries',
     replacement: '',
     test: SAFETY,
   },

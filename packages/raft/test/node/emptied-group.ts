@@ -1,3 +1,4 @@
+import type { RaftMessage } from '../../src/core/message.js';
 import * as present from '../../src/index.js';
 import { command } from './key-value-machine.js';
 import { type Library, named, StreamGroup, type StreamGroupOptions } from './stream-group.js';
@@ -18,22 +19,26 @@ export interface EmptiedGroupOptions
   readonly isGrown?: boolean;
   /** Whether an emptied server bootstraps again, as in a program that does so whenever its log is empty. */
   readonly bootstrapsAgain?: boolean;
-  /** The servers that begin with the last release. */
+  /** The servers that begin with a transport that names no log. */
   readonly older?: readonly string[];
 }
 
 /** A group with fixed ids, whose servers can lose their disks. */
 export class EmptiedGroup extends StreamGroup {
   readonly ids: readonly string[];
-  /** The servers that run the last release from their next start on. */
+  /** The servers whose transport names no log from their next start on. */
   readonly older: Set<string>;
   /** The keys of all commands whose proposals have resolved. */
   readonly acknowledged: string[] = [];
   /** The leaders of each term. A server counts as another one after each loss of its disk. */
   readonly leaders: Map<number, Set<string>> = new Map();
+  /** The servers whose disks refuse the ids of the known logs. */
+  readonly failsToSave: Set<string> = new Set();
   readonly #saved = new Map<string, present.KnownLogs>();
   readonly #lossCounts = new Map<string, number>();
   readonly #options: EmptiedGroupOptions;
+  /** The last entry that may reach each server whose filling is held. */
+  readonly #heldAt = new Map<string, number>();
   #keyCount = 0;
 
   constructor(options: EmptiedGroupOptions) {
@@ -81,6 +86,12 @@ export class EmptiedGroup extends StreamGroup {
   empty(...ids: string[]): void {
     this.loseDisks(...ids);
     for (const id of ids) this.world.restart(id);
+  }
+
+  /** Lets no entry after `lastIndex` reach a server, as on a thin link. @returns the end of that. */
+  holdFilling(id: string, lastIndex: number): () => void {
+    this.#heldAt.set(id, lastIndex);
+    return () => void this.#heldAt.delete(id);
   }
 
   wasEmptied(id: string): boolean {
@@ -141,10 +152,22 @@ export class EmptiedGroup extends StreamGroup {
         });
         return raft;
       },
+      createStreamRaftTransport: (options) => {
+        const transport = present.createStreamRaftTransport(options);
+        return {
+          ...transport,
+          start: (handlers) =>
+            transport.start({
+              ...handlers,
+              message: (message) => handlers.message(cutAfter(this.#heldAt.get(id), message)),
+            }),
+        };
+      },
       createWalLogStore: (options) => {
         const store = present.createWalLogStore(options);
         const save = store.saveKnownLogs?.bind(store);
         store.saveKnownLogs = async (logs) => {
+          if (this.failsToSave.has(id)) throw new Error('ENOSPC');
           await save?.(logs);
           this.#saved.set(id, logs);
         };
@@ -152,4 +175,9 @@ export class EmptiedGroup extends StreamGroup {
       },
     };
   }
+}
+
+function cutAfter(lastIndex: number | undefined, message: RaftMessage): RaftMessage {
+  if (lastIndex === undefined || message.type !== 'append-request') return message;
+  return { ...message, entries: message.entries.filter(({ index }) => index <= lastIndex) };
 }

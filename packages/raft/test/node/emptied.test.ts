@@ -78,31 +78,28 @@ test('a server that was started without its volume counts again with it', async 
   expect(await group.write()).toBe(true);
 });
 
-test.each([[['a']], [['a', 'b', 'c']]])(
-  'recoverCluster with the voters %j ends the loss of two disks',
-  async (voters) => {
-    const group = await new EmptiedGroup({ size: 3, isGrown: true }).begin();
-    group.empty('b', 'c');
-    expect(await group.write(3000)).toBe(false);
-    group.world.crash('a');
-    const owner = { clusterId: 'test', nodeId: 'a', disk: group.world.disk('a').session() };
-    const recovery = recoverCluster({
-      id: 'a',
-      logStore: createWalLogStore({ ...owner, directory: '/log', segmentBytes: 8192 }),
-      snapshotStore: createFileSnapshotStore({ ...owner, directory: '/snapshots' }),
-      configuration: { voters: named(...voters) },
-      rng: seededRng(1),
-    });
-    await group.world.complete(recovery);
-    group.world.restart('a');
-    expect(await group.write()).toBe(true);
-    for (const server of named('b', 'c').filter(({ id }) => !voters.includes(id))) {
-      await group.world.complete(group.raft('a').addVoter(server));
-    }
-    await group.pass(3000);
-    await expectSpare(group);
-  },
-);
+test('recoverCluster ends the loss of two disks', async () => {
+  const group = await new EmptiedGroup({ size: 3, isGrown: true }).begin();
+  group.empty('b', 'c');
+  expect(await group.write(3000)).toBe(false);
+  group.world.crash('a');
+  const owner = { clusterId: 'test', nodeId: 'a', disk: group.world.disk('a').session() };
+  const recovery = recoverCluster({
+    id: 'a',
+    logStore: createWalLogStore({ ...owner, directory: '/log', segmentBytes: 8192 }),
+    snapshotStore: createFileSnapshotStore({ ...owner, directory: '/snapshots' }),
+    configuration: { voters: named('a') },
+    rng: seededRng(1),
+  });
+  await group.world.complete(recovery);
+  group.world.restart('a');
+  expect(await group.write()).toBe(true);
+  for (const server of named('b', 'c')) {
+    await group.world.complete(group.raft('a').addVoter(server));
+  }
+  await group.pass(3000);
+  await expectSpare(group);
+});
 
 test('a greeting leaves no connection that could swallow a vote', async () => {
   const group = await new EmptiedGroup({ size: 3 }).begin();

@@ -251,10 +251,12 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
   /** A leader whose timeouts have backed off trusts its role until it steps down. */
   'no-doubt': [
     { file: 'doubt.ts', from: 'backoff.isRaised &&', to: 'false &&' },
-    { file: 'doubt.ts', from: '!backoff.isRaised', to: 'true' },
+    { file: 'doubt.ts', from: 'nowMs >= contactAtMs +', to: 'false && nowMs >= contactAtMs +' },
   ],
   /** A leader trusts its role for as long as answers arrive, however old they are. */
-  'late-quorum-trusted': [{ file: 'doubt.ts', from: '!backoff.isRaised', to: 'true' }],
+  'late-quorum-trusted': [
+    { file: 'doubt.ts', from: 'nowMs >= contactAtMs +', to: 'false && nowMs >= contactAtMs +' },
+  ],
   /** A server that grants a pre-vote restarts its own election timer. */
   'pre-vote-resets-timer': [
     {

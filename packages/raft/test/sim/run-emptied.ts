@@ -48,14 +48,21 @@ class Run {
   /** The most servers that may lack their own disks at once. */
   readonly #emptiedMax: number;
   readonly #changesVoters: boolean;
+  /** Whether the log begins with a time in which `a` was the only voter. */
+  readonly #isGrown: boolean;
   /** The restarts, cuts and heals that are still to come. */
   readonly #planned = new Set<() => void>();
+  /** Ends the hold on the filling of `a`. */
+  #releaseFounder: (() => void) | undefined;
+  /** A further loss would erase the log whose filling was interrupted. */
+  #spareDisksUntilMs = 0;
 
   constructor(seed: number) {
     const rng = seededRng(seed);
     this.#rng = rng;
     const size = pick(rng, [2, 3, 3, 3, 4, 5, 5, 5]) ?? 3;
-    const isGrown = this.#oneIn(3);
+    const isGrown = this.#oneIn(2);
+    this.#isGrown = isGrown;
     const mayLoseQuorum = size > 2 && this.#oneIn(6);
     this.#changesVoters = size === 5 && !mayLoseQuorum && this.#oneIn(3);
     const minority = size === 5 && !this.#changesVoters ? 2 : 1;
@@ -68,7 +75,8 @@ class Run {
       bootstrapsAgain: !isGrown && !mayLoseQuorum && this.#oneIn(2),
       syncMs: randomBetween(rng, 0.5, 20),
       config: {
-        ...(this.#oneIn(2) && { snapshotThresholdEntries: 20, trailingEntries: 5 }),
+        // A snapshot skips the time in which a grown group had one voter.
+        ...(this.#oneIn(isGrown ? 4 : 2) && { snapshotThresholdEntries: 20, trailingEntries: 5 }),
         ...(this.#oneIn(2) && { messageBytesMax: 1, inflightMessagesMax: 4 }),
         ...(this.#oneIn(2) && { backoffLimitMs: 0 }),
         ...(this.#oneIn(2) && { quorumReadTimeoutMs: 250 }),
@@ -87,7 +95,8 @@ class Run {
       for (const id of running) if (group.raft(id).status().role === 'leader') this.#lead(id);
       const reader = pick(this.#rng, running);
       if (reader !== undefined && this.#oneIn(3)) this.#read(reader);
-      if (this.#oneIn(30)) this.#loseDisks();
+      this.#interruptFilling();
+      if (this.#oneIn(30) && world.clock.nowMs() >= this.#spareDisksUntilMs) this.#loseDisks();
       if (this.#oneIn(40)) this.#isolate(pick(this.#rng, ids));
       await group.pass(STEP_MS);
     }
@@ -167,7 +176,10 @@ class Run {
   #loseDisks(): void {
     const { group } = this;
     const { world, ids } = group;
-    const lost = shuffle(this.#rng, [...ids]).slice(0, this.#oneIn(4) ? 2 : 1);
+    const lost =
+      this.#isGrown && this.#oneIn(2)
+        ? ['a']
+        : shuffle(this.#rng, [...ids]).slice(0, this.#oneIn(4) ? 2 : 1);
     const others = ids.filter((id) => !lost.includes(id));
     const intactCount = others.filter((id) => group.hasOwnDisk(id)).length;
     const haveMet = others.every(
@@ -179,6 +191,30 @@ class Run {
     this.lossCount += lost.length;
     for (const id of lost) this.#within(500, () => world.restart(id));
     if (this.#oneIn(2)) this.#within(600, () => this.#isolate(leader));
+    if (this.#isGrown && lost.includes('a')) {
+      this.#releaseFounder?.();
+      this.#releaseFounder = group.holdFilling('a', 1 + randomBelow(this.#rng, 3));
+    }
+  }
+
+  /** Once the new log of `a` ends in the time in which it was the only voter, gives it a cause to lead. */
+  #interruptFilling(): void {
+    const { group } = this;
+    const { world } = group;
+    const [release, leader] = [this.#releaseFounder, group.leader()];
+    if (release === undefined || leader === undefined || !group.running().includes('a')) return;
+    const { appliedIndex, configuration } = group.raft('a').status();
+    if (appliedIndex === 0) return;
+    this.#releaseFounder = undefined;
+    if (configuration.voters.length > 1) return release();
+    this.#after(3000, release);
+    this.#spareDisksUntilMs = world.clock.nowMs() + 3000;
+    if (this.#oneIn(2)) {
+      this.#after(3000, world.disk(leader).stallSyncs());
+      return;
+    }
+    world.crash('a', { type: this.#oneIn(2) ? 'power' : 'process' });
+    world.restart('a');
   }
 
   #isolate(id: string | undefined): void {
@@ -188,15 +224,20 @@ class Run {
   }
 
   #within(delayMaxMs: number, act: () => void): void {
+    this.#after(randomBetween(this.#rng, 0, delayMaxMs), act);
+  }
+
+  #after(delayMs: number, act: () => void): void {
     const { clock } = this.group.world;
     this.#planned.add(act);
-    clock.schedule(clock.nowMs() + randomBetween(this.#rng, 0, delayMaxMs), () => {
+    clock.schedule(clock.nowMs() + delayMs, () => {
       if (this.#planned.delete(act)) act();
     });
   }
 
   /** Gives the group no time to recover before it is judged. */
   #endFaults(): void {
+    this.#releaseFounder?.();
     for (const act of this.#planned) if (this.#planned.delete(act)) act();
   }
 

@@ -27,16 +27,11 @@ export function onAppendRequest(state: RaftState, request: AppendRequest): void 
     noteDivergence(state, request.from);
     return;
   }
-  state.leaderCommitIndex = request.commitIndex;
-  if (request.previousIndex < state.commitIndex) {
-    acceptBehindCommit(state, request);
-    return;
-  }
-  if (state.log.termAt(request.previousIndex) !== request.previousTerm) {
+  if (request.previousIndex < state.commitIndex) acceptBehindCommit(state, request);
+  else if (state.log.termAt(request.previousIndex) !== request.previousTerm)
     refuseMismatch(state, request);
-    return;
-  }
-  accept(state, request, request.entries);
+  else accept(state, request, request.entries);
+  state.filling.noteAppend(request, state.isOnlyVoter);
 }
 
 /** Looks for entries that no correct leader sends: gaps, falling terms, unreadable configurations. */

@@ -1,4 +1,4 @@
-import { mayCampaign, startElection } from '../campaign.js';
+import { takeOver } from '../campaign.js';
 import type { TransferLeadershipInput } from '../input.js';
 import type { TimeoutNow } from '../message.js';
 import type { RaftState } from '../raft-state.js';
@@ -27,6 +27,5 @@ export function onTimeoutNow(state: RaftState, message: TimeoutNow): void {
   if (message.term > state.term) {
     becomeFollower(state, { term: message.term, leader: undefined, reason: 'higher-term' });
   }
-  if (state.role.type !== 'follower' || !state.isSelfVoter || !mayCampaign(state)) return;
-  startElection(state, { isTransfer: true, reason: 'told-to-campaign' });
+  if (state.role.type === 'follower' && state.isSelfVoter) takeOver(state);
 }
