@@ -120,6 +120,7 @@ const TESTS = [
   ['soak', 12, 'thirty members, each in its own process, are killed, stopped and started'],
   ['store-clients', 6, 'copies, a client behind a balancer and killed scripts beside a store'],
   ['store-regions', 8, 'a store in three distant regions loses each of them, and then a link'],
+  ['refill', 2, 'a server restarts while it is filled over a thin link'],
   ['store-upgrade', 2, 'a store of the last release is upgraded and rolled back under load'],
   ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
   ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],

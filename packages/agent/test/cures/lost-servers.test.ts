@@ -133,6 +133,25 @@ describe('servers with fixed node ids that lose their disks', () => {
       expect(lines.join()).not.toContain('voters-emptied');
     }));
 
+  test('are healthy only once they are filled, so the next one may be replaced at once', () =>
+    withServers(async (scenario) => {
+      const { agent, world } = scenario.federation;
+      const body = 'x'.repeat(100_000);
+      for (let at = 0; at < 20; at += 1)
+        await agent('dc1').request('PUT', `/v1/kv/${at}`, { body });
+      world.degrade({ bandwidthBytesPerMs: 625 });
+      for (const [at, name] of SERVERS.entries()) {
+        const other = agent(SERVERS.at(at - 1) ?? '');
+        const isHealthy = async () =>
+          (await other.request('GET', '/v1/operator/autopilot/health')).status === 200;
+        empty(scenario, [name]);
+        await scenario.until(async () => !(await isHealthy()));
+        await scenario.until(isHealthy);
+        const keys = await agent(name).request('GET', '/v1/kv/?keys&stale');
+        expect(keys.json()).toHaveLength(21);
+      }
+    }));
+
   test('are named by explain and the log if they are the majority, and are recovered', () =>
     withServers(async (scenario, lines) => {
       const [at = '', ...emptied] = SERVERS;

@@ -56,6 +56,13 @@ export function blockedVerdict(obstacles: readonly Cause[]): Verdict {
   return verdict('critical', 'Nothing can be written', detail, [...fixes].map(step));
 }
 
+/** The verdict of a datacenter whose leader is refused by most of the former voters. */
+export function splitVerdict(): Verdict {
+  const detail = 'The leader lacks committed writes of most servers, so answers can miss data.';
+  const fix = step(causeTable['leader-lacks-writes'].cure);
+  return verdict('critical', 'The servers have different data', detail, [fix]);
+}
+
 /** How many more voters may fail before writes stop; undefined if no voter is known. */
 export function spareCountOf(group: RaftGroup | undefined): number | undefined {
   const voters = votersOf(group);

@@ -34,6 +34,12 @@ describe('the causes of findings about a datacenter', () => {
     expect(causesOf(well, gone)).toEqual([true, 'refused s2.dc2']);
   });
 
+  test('contain servers that refuse their leader, and it works only if they are a minority', () => {
+    const refusing = { ...well, condition: { ...condition, isDiverged: true } };
+    expect(causesOf(well, well, refusing)).toEqual([true, 'leader-lacks-writes dc2']);
+    expect(causesOf(well, refusing, refusing)).toEqual([false, 'leader-lacks-writes dc2']);
+  });
+
   test('name the deepest one first: a full disk before a missing leader', () => {
     const full = { ...well, condition: { ...condition, leader: '', isDiskFull: true } };
     expect(causesOf(full)).toEqual([false, 'disk-full s1.dc2', 'no-leader dc2']);

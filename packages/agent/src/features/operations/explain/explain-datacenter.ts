@@ -6,6 +6,7 @@ import {
   datacenterVerdict,
   groupCauses,
   type RaftGroup,
+  splitVerdict,
 } from './datacenter-verdict.js';
 import { blameGateways, isOfGateway } from './explain-gateways.js';
 import type { DatacenterFindings, ServerFinding, SettingsReport } from './findings.js';
@@ -66,11 +67,13 @@ export function explainDatacenter(findings: DatacenterFindings, group?: RaftGrou
   const problems = answering.map(({ condition }) => condition?.tokensProblem);
   const tokensProblem = hasLeader && !problems.includes(undefined) ? problems.at(-1) : undefined;
   const differences = differencesIn([...answering.map(settingsOf), ...(findings.clients ?? [])]);
+  const split = splitOf(findings.datacenter, answering);
   const obstacles = isLeaderless ? obstaclesOf(findings.datacenter, answering, differences) : [];
   const isBlocking = ({ key }: Difference): boolean =>
     key === BOOTSTRAP_EXPECT && obstacles.some(({ cause }) => cause === 'bootstrap-differs');
   const causes: readonly Cause[] = [
     ...obstacles,
+    ...split.causes,
     ...gateways.causes,
     ...servers.flatMap(causesOfServer),
     ...joins.map(({ cause, detail, address }) => ({ cause, subject: address, evidence: [detail] })),
@@ -83,10 +86,11 @@ export function explainDatacenter(findings: DatacenterFindings, group?: RaftGrou
     return hubDiagnosis(findings.datacenter, sortCauses(causes));
   const ofGroup = hasLeader ? groupCauses(findings.datacenter, group, causes) : [];
   return {
-    isWorking: hasLeader && tokensProblem === undefined,
+    isWorking: hasLeader && !split.isMajority && tokensProblem === undefined,
     causes: sortCauses([...causes, ...ofGroup]),
-    verdict:
-      obstacles.length > 0
+    verdict: split.isMajority
+      ? splitVerdict()
+      : obstacles.length > 0
         ? blockedVerdict(obstacles)
         : datacenterVerdict(
             answering.length === 0 ? undefined : hasLeader,
@@ -123,6 +127,24 @@ function stalledDisk({ name }: ServerFinding): Cause {
 
 function voterCountOf(answering: readonly ServerFinding[]): number {
   return Math.max(...answering.map(({ condition }) => condition?.voterCount ?? 0));
+}
+
+/** If the servers that refuse their leader are a majority of their own voters, they have the rightful history. */
+function splitOf(
+  subject: string,
+  answering: readonly ServerFinding[],
+): { readonly causes: readonly Cause[]; readonly isMajority: boolean } {
+  const refusing = answering.filter(
+    ({ condition }) => condition?.isDiverged === true && condition.leader !== '',
+  );
+  if (refusing.length === 0) return { causes: [], isMajority: false };
+  const evidence = refusing.map(
+    ({ name, condition }) => `${name} has writes that the leader at ${condition?.leader} lacks`,
+  );
+  return {
+    causes: [{ cause: 'leader-lacks-writes', subject, evidence }],
+    isMajority: 2 * refusing.length > voterCountOf(refusing),
+  };
 }
 
 /** The causes that keep a datacenter without a leader, however many new servers are started. */

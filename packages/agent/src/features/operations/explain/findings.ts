@@ -27,6 +27,8 @@ export interface ServerCondition {
   readonly isDiskStalled?: boolean | undefined;
   /** The names of the voters that it has seen return without their logs. */
   readonly emptiedVoters?: readonly string[] | undefined;
+  /** Whether it has committed writes that its leader lacks. */
+  readonly isDiverged?: boolean | undefined;
   /** Describes two servers with one node name, as long as this one is in no Raft group. */
   readonly nameConflict?: string | undefined;
   /** Its settings that must agree with those of others. */

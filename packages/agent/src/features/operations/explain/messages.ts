@@ -46,6 +46,7 @@ export const serverConditionCodec: Codec<ServerCondition> = messageCodec<ServerC
   nameConflict: maybe(text(12)),
   settings: maybe(many(13, messageCodec<SettingValue>({ key: text(1), value: text(2) }))),
   emptiedVoters: maybe(texts(14)),
+  isDiverged: maybe(flag(15)),
 });
 
 /** Asks why something does not work. */

@@ -26,7 +26,14 @@ export function observeServers(
   { raft, lanServers, config, state, servingReports }: ServerSources,
   { redundancyZoneTag, upgradeVersionTag }: AutopilotSettings,
 ): ObservedServer[] {
-  const { configuration, peers, lastIndex, role, leaderContactMs } = raft.status();
+  const {
+    configuration,
+    peers,
+    lastIndex,
+    role,
+    leaderContactMs,
+    fillingVoters = [],
+  } = raft.status();
   const members = new Map(
     withoutFormerNames(lanServers()).flatMap((member) => {
       const tags = decodeServerTags(member.tags);
@@ -46,6 +53,8 @@ export function observeServers(
     const isOwn = id === raft.id;
     const serving = servingReports.stateOf(address);
     const isVoter = voterIds.has(id);
+    // A voter is not doubted because a new leader has yet to ask it, but a vote must be earned.
+    const isDoubted = serving === 'not-serving' || (serving === undefined && !isVoter && !isOwn);
     const meta = nodes.get(tableKey(id))?.meta ?? {};
     const label = (tag: string): string =>
       (Object.hasOwn(meta, tag) ? meta[tag]?.trim() : '') ?? '';
@@ -63,8 +72,7 @@ export function observeServers(
       isVoteWanted: known?.tags.isNonVoter !== true,
       lastContactMs: (isOwn ? leaderContactMs : peer?.lastContactMs) ?? Number.POSITIVE_INFINITY,
       lastIndex: isOwn ? lastIndex : (peer?.matchIndex ?? 0),
-      // A voter is not doubted because a new leader has yet to ask it, but a vote must be earned.
-      cannotServe: serving === 'not-serving' || (serving === undefined && !isVoter && !isOwn),
+      cannotServe: isDoubted || fillingVoters.includes(id),
     };
   });
 }

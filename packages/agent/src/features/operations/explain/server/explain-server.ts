@@ -81,7 +81,13 @@ async function conditionOf(
 ): Promise<ServerCondition> {
   const { context, group } = server;
   const { config, clock } = context;
-  const { leader, configuration, isStorageStalled, emptiedVoters = [] } = group.raft.status();
+  const {
+    leader,
+    configuration,
+    isStorageStalled,
+    isDiverged,
+    emptiedVoters = [],
+  } = group.raft.status();
   const [isFull, back] = await Promise.all([
     isDiskFull(server.dataDirectory),
     rejoinAdvice(server, prober, request),
@@ -95,6 +101,7 @@ async function conditionOf(
     voterCount: configuration.voters.length,
     isDiskFull: isFull,
     isDiskStalled: isStorageStalled,
+    isDiverged,
     emptiedVoters: emptiedVoters.map((id) => nameOfServer(id, server)),
     ...back,
   };

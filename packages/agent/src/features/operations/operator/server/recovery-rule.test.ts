@@ -64,3 +64,12 @@ test.each<[string, Partial<RecoverySituation>, RegExp]>([
 ])('a recovery is refused if %s', (_case, change, refusal) => {
   expect(planRecovery({ ...lostQuorum, ...change }).refusal).toMatch(refusal);
 });
+
+test('an only voter whose log was being filled is recovered only if no other server is alive', () => {
+  const configuration = { voters: [voters[1]], votersOutgoing: [], learners: [] };
+  const short = { ...lostQuorum, configuration, lacksCommittedEntries: true };
+  expect(planRecovery(short).refusal).toBe('');
+  const members = [memberOf('a', 'alive'), memberOf('b', 'alive')];
+  expect(planRecovery({ ...short, members }).refusal).toMatch(/lacks committed writes.*node-b/);
+  expect(planRecovery({ ...short, lacksCommittedEntries: false }).refusal).toContain('1 of 1');
+});

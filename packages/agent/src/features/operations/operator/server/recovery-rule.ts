@@ -16,6 +16,8 @@ export interface RecoverySituation {
   readonly commitIndex: number;
   /** The ids of the voters that run again, but have lost their logs. */
   readonly emptiedVoters?: readonly string[];
+  /** The log was being filled. Its configuration may be outdated, and the server cannot be elected. */
+  readonly lacksCommittedEntries?: boolean;
   readonly members: readonly PoolMember[];
   /** Whether the log is on disk, and survives the end of the process. */
   readonly isOnDisk: boolean;
@@ -61,7 +63,7 @@ export function planRecovery(situation: RecoverySituation): RecoveryPlan {
 }
 
 function refusalOf(
-  { id: ownId, leader, isOnDisk }: RecoverySituation,
+  { id: ownId, leader, isOnDisk, lacksCommittedEntries, members }: RecoverySituation,
   voters: readonly RecoveryServer[],
 ): string {
   const aliveCount = voters.filter(({ isAlive }) => isAlive).length;
@@ -70,7 +72,14 @@ function refusalOf(
   }
   if (!voters.some(({ id }) => id === ownId))
     return 'this server is not a voter. Run the command on a surviving voter';
-  if (aliveCount * 2 > voters.length) {
+  const isMajorityAlive = aliveCount * 2 > voters.length;
+  if (isMajorityAlive && lacksCommittedEntries === true) {
+    const others = withoutFormerNames(members)
+      .filter(({ status, tags }) => status === 'alive' && decodeServerTags(tags)?.id !== ownId)
+      .map(({ name }) => name);
+    if (others.length > 0)
+      return `this server lacks committed writes, and these servers are alive: ${others.sort().join(', ')}. Run the command on one that has its data. If none has, stop them first`;
+  } else if (isMajorityAlive) {
     const listed = `gossip lists ${aliveCount} of ${voters.length} voters as alive, which is enough for an election`;
     return `${listed}. If servers have just failed, wait until "konsul members" shows that, and try again`;
   }
