@@ -85,6 +85,7 @@ export async function makeToken(visitor, { servers: [agent] }) {
   await visitor.press('Copy');
   await visitor.sees('Copied.');
   await checkPage(visitor, 'tokens');
+  await visitor.press('Done');
 
   await page.getByRole('link', { name: 'Shop', exact: true }).click();
   await visitor.press('Edit');

@@ -119,6 +119,7 @@ export async function useNarrowToken(visitor, { servers: [agent] }) {
   await page.getByLabel('read-web').check();
   await visitor.press('Create');
   const secret = await page.locator('.card code').textContent();
+  await visitor.press('Done');
   // Logging in is a stale read, like this list: wait until the page's own server has the token.
   await page.getByRole('link', { name: 'Web team' }).waitFor();
   await visitor.logIn(secret);

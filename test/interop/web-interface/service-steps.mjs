@@ -162,8 +162,8 @@ export async function readAsDeveloper(visitor, { servers: [server] }) {
   await visitor.sees('The only instance fails.');
   await visitor.sees('correct the port in its definition.');
   await visitor.turnTo('services/web');
-  await visitor.press('Begin maintenance');
-  await visitor.sees('Permission denied');
+  await visitor.sees('Your token may not change its maintenance.');
+  assert.equal(await visitor.page.getByRole('button', { name: 'maintenance' }).count(), 0);
 }
 
 /** A token without node:read sees no instance, and the page does not take that for an outage. */
