@@ -66,8 +66,9 @@ export async function replicationCauses(
   const behind = [...copying, ...laggingSecondaries(report).filter(concerns)];
   const all = behind.length === 0 ? [] : await reading.waitingCauses();
   const waiting = all.filter(({ subject }) => behind.includes(subject));
-  // A lost secondary is a fault of its primary only if it has a consequence there.
-  const isIsolated = isolationOf(report) !== undefined;
+  // A lost secondary is a fault of its primary only if it has a consequence there. A primary that
+  // takes no writes has causes of its own.
+  const isIsolated = report.state === 'open' && isolationOf(report) !== undefined;
   const ofSilent = silent
     .map((name) => ({ name, waits: waiting.filter(({ subject }) => subject === name) }))
     .filter(({ waits }) => isIsolated || waits.length > 0)
