@@ -124,7 +124,9 @@ export async function mergeTokenEdits(visitor, { servers: [agent] }) {
   await visitor.press('Edit');
   await visitor.page.getByLabel('shop-team').first().check();
   const { ID } = await create(agent, 'policy', { Name: 'newer' });
-  const TemplatedPolicies = [{ TemplateName: 'builtin/service', TemplateVariables: { Name: 'db' } }];
+  const TemplatedPolicies = [
+    { TemplateName: 'builtin/service', TemplateVariables: { Name: 'db' } },
+  ];
   await agent.put(path, { Description: 'theirs', Policies: [{ ID }], TemplatedPolicies });
   await visitor.press('Keep my draft');
   await visitor.page.getByRole('checkbox', { name: 'newer', checked: true }).waitFor();
@@ -133,7 +135,11 @@ export async function mergeTokenEdits(visitor, { servers: [agent] }) {
   await visitor.page.getByRole('form').waitFor({ state: 'detached' });
   const saved = await agent.get(path);
   assert.deepEqual(
-    [saved.Description, saved.Policies.map(({ Name }) => Name).sort(), saved.TemplatedPolicies.length],
+    [
+      saved.Description,
+      saved.Policies.map(({ Name }) => Name).sort(),
+      saved.TemplatedPolicies.length,
+    ],
     ['theirs', ['newer', 'shop-team'], 1],
   );
   await visitor.sees('Rules of shop-team');

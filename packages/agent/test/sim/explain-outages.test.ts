@@ -53,18 +53,21 @@ test('a secondary without a leader is named at the primary, and no transfer is b
   }));
 
 test('one lost secondary of several is a fault of the primary only once permissions wait for it', () =>
-  inFederation({ datacenters: ['dc1', 'dc2', 'dc3'], serverCount: 2 }, async ({ federation, dc1 }) => {
-    federation.world.crash('dc3-server2');
-    await federation.sleep(30_000);
-    expect((await causesOf(dc1)).join()).not.toContain('dc3');
-    await dc1.ok('PUT acl/policy', { Name: 'late' });
-    await federation.sleep(10_000);
-    const { Causes } = await explain(dc1);
-    expect(Causes.filter(({ Subject }) => Subject === 'dc3')).toMatchObject([
-      { Cause: 'no-leader' },
-      { Cause: 'permissions-behind', Cure: 'Fix the causes that are listed before this one.' },
-    ]);
-  }));
+  inFederation(
+    { datacenters: ['dc1', 'dc2', 'dc3'], serverCount: 2 },
+    async ({ federation, dc1 }) => {
+      federation.world.crash('dc3-server2');
+      await federation.sleep(30_000);
+      expect((await causesOf(dc1)).join()).not.toContain('dc3');
+      await dc1.ok('PUT acl/policy', { Name: 'late' });
+      await federation.sleep(10_000);
+      const { Causes } = await explain(dc1);
+      expect(Causes.filter(({ Subject }) => Subject === 'dc3')).toMatchObject([
+        { Cause: 'no-leader' },
+        { Cause: 'permissions-behind', Cure: 'Fix the causes that are listed before this one.' },
+      ]);
+    },
+  ));
 
 test('a crashed server is named after autopilot has removed it, until it returns', () =>
   inFederation(THREE, async (scenario) => {

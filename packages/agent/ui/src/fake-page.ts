@@ -41,7 +41,8 @@ export function useFakeAgent(): FakeAgent {
       'addEventListener',
       'removeEventListener',
       'getComputedStyle',
-      'scrollTo', 'matchMedia',
+      'scrollTo',
+      'matchMedia',
     ] as const) {
       vi.stubGlobal(name, window[name].bind(window));
     }

@@ -40,15 +40,15 @@ export function LogInDialog({
   return (
     <dialog ref={dialog} aria-label="Log in" onClose={onClose}>
       <p>Your edits stay on the page. {PROMISE}</p>
-      <TokenForm onToken={enter} />
-      <button type="button" onClick={() => dialog.current?.close()}>
-        Cancel
-      </button>
+      <TokenForm onToken={enter} onCancel={() => dialog.current?.close()} />
     </dialog>
   );
 }
 
-function TokenForm({ onToken }: LogInProps): JSX.Element {
+function TokenForm({
+  onToken,
+  onCancel,
+}: LogInProps & { readonly onCancel?: () => void }): JSX.Element {
   const [secret, setSecret] = useState('');
   const action = useAction();
   const logIn = async (): Promise<void> => {
@@ -79,9 +79,16 @@ function TokenForm({ onToken }: LogInProps): JSX.Element {
           onInput={(event) => setSecret(event.currentTarget.value)}
         />
       </label>
-      <button class="main" type="submit">
-        Log in
-      </button>
+      <div class="actions">
+        <button class="main" type="submit">
+          Log in
+        </button>
+        {onCancel && (
+          <button type="button" onClick={onCancel}>
+            Cancel
+          </button>
+        )}
+      </div>
       <Problem action={action} />
     </form>
   );

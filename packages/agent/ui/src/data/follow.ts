@@ -120,9 +120,7 @@ async function leaderChange(hadLeader: boolean, signal: AbortSignal): Promise<vo
   for (;;) {
     await pause(LEADER_POLL_MS, signal);
     signal.throwIfAborted();
-    const leader = await client
-      .call('GET /v1/status/leader', { signal })
-      .catch(() => undefined);
+    const leader = await client.call('GET /v1/status/leader', { signal }).catch(() => undefined);
     if (leader !== undefined && (leader !== '') !== hadLeader) return;
   }
 }
