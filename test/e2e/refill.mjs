@@ -37,12 +37,10 @@ async function write(server, first, end) {
     await until('a write', () => server.put(`/v1/kv/${at}`, randomBytes(VALUE_BYTES)));
 }
 
-async function expectKeys(server, mode) {
-  assert.equal(
-    (await server.get(`/v1/kv/?keys&${mode}`)).length,
-    KEY_COUNT,
-    `keys at ${server.name}`,
-  );
+/** Waits for an answer, but not for a right one. */
+async function expectKeys(server) {
+  const keys = await until('an answer', () => server.get('/v1/kv/?keys&consistent'));
+  assert(keys.length === KEY_COUNT, `${server.name} has ${keys.length} of ${KEY_COUNT} keys`);
 }
 
 const raftOf = async (server) => (await server.get('/v1/agent/self')).Stats.raft;
@@ -71,8 +69,8 @@ async function loseDisk([first, second]) {
   await empty(first);
   await until('another leader', async () => {
     assert(!(await leaderOf(second)).startsWith(`${first.host}:`));
-    await expectKeys(second, 'consistent');
   });
+  await expectKeys(second);
   await first.start();
   await until('the leader reaches it', async () => assert((await raftOf(first)).term > 0));
 }
@@ -86,7 +84,7 @@ async function expectSplitReported([first, ...others]) {
   for (const { logPath } of others)
     assert.doesNotMatch(await readFile(logPath, 'utf8'), /empty (data )?directory/);
   await first.stop();
-  await until('the others lead', () => expectKeys(others[0], 'consistent'));
+  await expectKeys(others[0]);
   log('once that server is stopped, the others have all keys');
 }
 
@@ -103,7 +101,7 @@ async function test(servers) {
   log('restarted during the filling');
   if (release && !all) return await expectSplitReported(servers);
   await sleep(15_000);
-  for (const server of servers) await until('all keys', () => expectKeys(server, 'consistent'));
+  for (const server of servers) await expectKeys(server);
   await isWhole(first);
   log('every server has all keys');
 
