@@ -165,6 +165,13 @@ export class EmptiedGroup extends StreamGroup {
       },
       createWalLogStore: (options) => {
         const store = present.createWalLogStore(options);
+        const open = store.open.bind(store);
+        // A save can reach the disk although its process crashes before the call returns.
+        store.open = async () => {
+          const log = await open();
+          this.#saved.set(id, log.knownLogs ?? {});
+          return log;
+        };
         const save = store.saveKnownLogs?.bind(store);
         store.saveKnownLogs = async (logs) => {
           if (this.failsToSave.has(id)) throw new Error('ENOSPC');
