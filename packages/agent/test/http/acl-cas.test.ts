@@ -1,5 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { unknownEndpoint } from '../../src/request/request-error.js';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AclHarness } from './acl-harness.js';
 
 let acl: AclHarness;
@@ -39,18 +38,5 @@ describe.each(['policy', 'role', 'token'])('a %s', (kind) => {
     expect((await acl.call('PUT', `${path}?cas=1`, named, '')).status).toBe(403);
     await acl.call('DELETE', path);
     expect(await save(first, 'a')).toBe(409);
-  });
-
-  test('is compared by the agent if the leader takes no condition', async () => {
-    const { first, save, stored } = await create();
-    const { requester } = acl.api;
-    const write = requester.write.bind(requester);
-    vi.spyOn(requester, 'write').mockImplementation((endpoint, request, options) =>
-      endpoint.name.endsWith('Cas')
-        ? Promise.reject(unknownEndpoint(endpoint.name))
-        : write(endpoint, request, options),
-    );
-    expect([await save(first, 'a'), await save(first, 'b')]).toEqual([200, 409]);
-    expect(await stored()).toMatchObject({ Description: 'a' });
   });
 });

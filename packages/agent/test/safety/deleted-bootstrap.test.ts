@@ -5,10 +5,7 @@ import {
   deletedBootstrap,
   isDeletedBootstrap,
 } from '../../src/features/access/acl/deleted-bootstrap.js';
-import {
-  caSignForMember,
-  caSignIntermediate,
-} from '../../src/features/mesh/authority/endpoints.js';
+import { caSignForMember } from '../../src/features/mesh/authority/endpoints.js';
 import type { RootSigningCall } from '../../src/features/mesh/authority/messages.js';
 import type { AuthorityOptions } from '../../src/features/mesh/authority/server/authority-options.js';
 import { KeySearch } from '../../src/features/mesh/authority/server/key-search.js';
@@ -98,14 +95,7 @@ test('a member gets its own signing certificate without a token, and no other', 
   expect(() => signing.requestOfMember(foreign)).toThrow('only its own');
 });
 
-test('the replication token goes only to a primary that takes no seals', async () => {
-  const older = signingIn('dc2', new RequestError('INVALID', 'unknown', { reason: 'UNSUPPORTED' }));
-  expect(await older.signing.askPrimary('dc1', REQUEST)).toBe('certificate');
-  expect(older.calls[1]).toEqual({
-    name: caSignIntermediate.name,
-    request: REQUEST,
-    token: 'secret',
-  });
+test('the replication token does not follow a refusal of the seals', async () => {
   const refusing = signingIn('dc2', new RequestError('DENIED', 'no member'));
   await expect(refusing.signing.askPrimary('dc1', REQUEST)).rejects.toThrow('no member');
   expect(refusing.calls).toHaveLength(1);

@@ -1,11 +1,20 @@
 import { expect, test } from 'vitest';
-import { Filling } from './filling.js';
+import { Filling, type FillMark } from './filling.js';
+
+/** An append, and the end of the log after it. */
+interface Append {
+  readonly term: number;
+  readonly commitIndex: number;
+  readonly isOnlyVoter?: boolean;
+  readonly lastIndex?: number;
+  readonly lastTerm?: number;
+}
 
 /** A log, and the steps that a follower takes with it. */
-function follower(lastIndex = 0, lastTerm = 0, saved = undefined) {
+function follower(lastIndex = 0, lastTerm = 0, saved?: FillMark) {
   const log = { lastIndex, lastTerm };
   const filling = new Filling(log, saved);
-  const append = ({ term, commitIndex, isOnlyVoter = false, ...end }) => {
+  const append = ({ term, commitIndex, isOnlyVoter = false, ...end }: Append) => {
     Object.assign(log, end);
     filling.noteAppend({ term, commitIndex }, isOnlyVoter);
     return filling.takeMark();

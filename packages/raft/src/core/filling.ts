@@ -40,7 +40,10 @@ export class Filling {
   }
 
   /** Call it after the log has taken or refused an append. */
-  noteAppend({ term, commitIndex }: AppendRequest, isOnlyVoter: boolean): void {
+  noteAppend(
+    { term, commitIndex }: Pick<AppendRequest, 'term' | 'commitIndex'>,
+    isOnlyVoter: boolean,
+  ): void {
     const { lastIndex, lastTerm } = this.#log;
     // A new leader's commit index can be too low until it commits, as after a power failure. But if
     // it leads at all, its log goes on beyond the time in which this server was the only voter.

@@ -1,15 +1,20 @@
 // A log that is being filled passes through old configurations, in which its server may be a quorum.
 import { seededRng } from '@konsul/runtime';
 import { expect, test, vi } from 'vitest';
-import { createFileSnapshotStore, createWalLogStore, recoverCluster } from '../../src/index.js';
-import { EmptiedGroup } from '../node/emptied-group.js';
+import {
+  createFileSnapshotStore,
+  createWalLogStore,
+  type RaftServer,
+  recoverCluster,
+} from '../../src/index.js';
+import { EmptiedGroup, type EmptiedGroupOptions } from '../node/emptied-group.js';
 import { command } from '../node/key-value-machine.js';
 import { named } from '../node/stream-group.js';
 
 const SEEDS = [1, 2, 3];
 
 /** The server `a` has bootstrapped the group alone, and has lost its disk. Its new log ends in that time. */
-async function halfFilled(options) {
+async function halfFilled(options: EmptiedGroupOptions) {
   const group = await new EmptiedGroup({ isGrown: true, ...options }).begin();
   await group.world.complete(group.raft('a').transferLeadership('b'));
   await group.write();
@@ -20,16 +25,16 @@ async function halfFilled(options) {
   return { group, release };
 }
 
-function restart(group, id, type = 'power') {
+function restart(group: EmptiedGroup, id: string, type: 'power' | 'process' = 'power') {
   group.world.crash(id, { type });
   group.world.restart(id);
 }
 
-function termsLedBy(group, name) {
+function termsLedBy(group: EmptiedGroup, name: string) {
   return [...group.leaders].filter(([, names]) => names.has(name)).map(([term]) => term);
 }
 
-async function expectWhole(group) {
+async function expectWhole(group: EmptiedGroup) {
   expect(await group.write()).toBe(true);
   const missing = () => group.ids.flatMap((id) => group.missingAt(id));
   await group.world.runUntilAsync(() => missing().length === 0, 30_000);
@@ -54,7 +59,7 @@ test.each(SEEDS)(
 
     restart(group, 'a');
     await group.pass(2000);
-    await group.world.complete(group.raft(group.leader()).transferLeadership('a'));
+    await group.world.complete(group.raft(group.roles()[0]).transferLeadership('a'));
     await expectWhole(group);
   },
 );
@@ -78,7 +83,7 @@ test.each(SEEDS)(
     group.add('a', named('a'));
     group.add('b');
     await group.write();
-    const [learner] = named('b');
+    const learner = { id: 'b', address: 'b' };
     await group.world.complete(group.raft('a').addLearner(learner));
     await group.pass(2000);
     // The command follows the promotion at once, so `b` writes it before it hears of that commit.
@@ -166,7 +171,7 @@ test('the leader lists a voter as emptied until that has caught up', async () =>
   expect(group.ids.flatMap((id) => group.raft(id).status().fillingVoters)).toEqual([]);
 });
 
-function recover(group, id, voters) {
+function recover(group: EmptiedGroup, id: string, voters: readonly string[]) {
   group.world.crash(id);
   const owner = { clusterId: 'test', nodeId: id, disk: group.world.disk(id).session() };
   const recovery = recoverCluster({
@@ -218,7 +223,9 @@ test('a filling over a thin link sends each entry about once', async () => {
 
 test('a calm leader knows at the end of a pause that its quorum is late', async () => {
   const group = await new EmptiedGroup({ size: 3 }).begin();
-  const { raft, clock } = group.server(group.roles()[0]);
+  const [leader] = group.roles();
+  const raft = group.raft(leader) as RaftServer<number>;
+  const { clock } = group.server(leader);
   expect(raft.isQuorumLate()).toBe(false);
   // After a pause, waiting reads can run before the timer that ends the leadership.
   const later = vi.spyOn(clock, 'nowMs').mockReturnValue(clock.nowMs() + 5000);

@@ -66,7 +66,7 @@ test.each<[string, Partial<RecoverySituation>, RegExp]>([
 });
 
 test('an only voter whose log was being filled is recovered only if no other server is alive', () => {
-  const configuration = { voters: [voters[1]], votersOutgoing: [], learners: [] };
+  const configuration = { voters: voters.slice(1, 2), votersOutgoing: [], learners: [] };
   const short = { ...lostQuorum, configuration, lacksCommittedEntries: true };
   expect(planRecovery(short).refusal).toBe('');
   const members = [memberOf('a', 'alive'), memberOf('b', 'alive')];
