@@ -63,8 +63,8 @@ test('an entry of a recovered leader ends the mark, though its log is shorter', 
 
 test('a first snapshot counts as one entry short, until a read has succeeded', () => {
   const { log, filling } = follower();
-  filling.noteSnapshot(3, 40);
   Object.assign(log, { lastIndex: 40, lastTerm: 2 });
+  filling.noteSnapshot(3, false);
   expect(filling.takeMark()).toEqual({ term: 3, index: 41 });
   filling.noteComplete();
   expect(filling.lacksCommittedEntries).toBe(false);
@@ -73,9 +73,17 @@ test('a first snapshot counts as one entry short, until a read has succeeded', (
 test('a snapshot is the whole log if an append has named its index as committed', () => {
   const { log, filling, append } = follower();
   append({ term: 3, commitIndex: 40 });
-  filling.noteSnapshot(3, 40);
   Object.assign(log, { lastIndex: 40, lastTerm: 3 });
+  filling.noteSnapshot(3, true);
   expect(filling.lacksCommittedEntries).toBe(false);
+});
+
+test('a snapshot of the time as the only voter does not lower the mark', () => {
+  const { log, filling, append } = follower();
+  append({ term: 3, commitIndex: 90 });
+  Object.assign(log, { lastIndex: 40, lastTerm: 2 });
+  filling.noteSnapshot(3, true);
+  expect(filling.takeMark()).toEqual({ term: 3, index: 90 });
 });
 
 test('a server that has become the only voter may lead after its leader was elected again', () => {

@@ -45,17 +45,17 @@ export class Filling {
     isOnlyVoter: boolean,
   ): void {
     const { lastIndex, lastTerm } = this.#log;
-    // A new leader's commit index can be too low until it commits, as after a power failure. But if
-    // it leads at all, its log goes on beyond the time in which this server was the only voter.
-    const isInOwnPast = this.#isFilling && isOnlyVoter && lastTerm < term;
+    const isInOwnPast = this.#isInOwnPast(term, isOnlyVoter);
     const index = isInOwnPast ? Math.max(commitIndex, lastIndex + 1) : commitIndex;
     if (index >= this.#index || !this.lacksCommittedEntries) this.#moveTo(term, index);
     if (lastTerm === term && !this.lacksCommittedEntries) this.#isFilling = false;
   }
 
-  /** Call it before a snapshot replaces the log. Its offer names no commit index. */
-  noteSnapshot(term: number, index: number): void {
-    if (this.#isFilling && this.#term === 0) this.#moveTo(term, index + 1);
+  /** Call it after a snapshot has replaced the log. Its offer names no commit index. */
+  noteSnapshot(term: number, isOnlyVoter: boolean): void {
+    if (!this.#isFilling || this.lacksCommittedEntries) return;
+    if (this.#term === 0 || this.#isInOwnPast(term, isOnlyVoter))
+      this.#moveTo(term, this.#log.lastIndex + 1);
   }
 
   /** Call it when a read or an election has shown that the log holds all that was committed before. */
@@ -72,6 +72,14 @@ export class Filling {
     if (this.#isShortOf(this.#saved.term, this.#saved.index)) return undefined;
     this.#saved = { term: this.#term, index: this.#index };
     return this.#saved;
+  }
+
+  /**
+   * A new leader's commit index can be too low until it commits, as after a power failure. But if it
+   * leads at all, its log goes on beyond the time in which this server was the only voter.
+   */
+  #isInOwnPast(term: number, isOnlyVoter: boolean): boolean {
+    return this.#isFilling && isOnlyVoter && this.#log.lastTerm < term;
   }
 
   #moveTo(term: number, index: number): void {

@@ -49,12 +49,12 @@ export function abandonIncoming(state: RaftState): void {
 export function resetToSnapshot(state: RaftState, incoming: IncomingSnapshot): void {
   const { snapshot } = incoming;
   incoming.stage = 'persisting';
-  state.filling.noteSnapshot(incoming.term, snapshot.index);
   state.log.reset(snapshot.index, snapshot.term);
   state.configurations.reset({
     index: snapshot.configurationIndex,
     configuration: snapshot.configuration,
   });
+  state.filling.noteSnapshot(incoming.term, state.isOnlyVoter);
   state.commitIndex = snapshot.index;
   state.matchedIndex = Math.max(state.matchedIndex, snapshot.index);
   abandonApply(state, snapshot.index);

@@ -15,7 +15,7 @@ export interface RepairReport {
   readonly keptAt: string;
 }
 
-/** The `logId` of each server that this one trusts, by the server's id. */
+/** The `logId` of each server that this one trusts, by the server's id. The node uses the empty key itself. */
 export type KnownLogs = Readonly<Record<string, string>>;
 
 /** The recovered state of the log, which a node needs before it can take part in its group. */
@@ -105,8 +105,9 @@ export interface LogStore {
    */
   read(range: LogRange): Promise<readonly Entry[]>;
   /**
-   * Replaces `knownLogs` durably; calls do not overlap. A failure is not final. Without this method, a
-   * server that restarts forgets the logs of its peers, and may then count one that has lost its disk.
+   * Replaces `knownLogs` durably; calls do not overlap. The store stays usable after a failure, but a node
+   * whose log is being filled stops. Without this method, a server that restarts forgets the logs of its
+   * peers and how far its own log must reach. It may then count a peer that has lost its disk, or lead too early.
    */
   saveKnownLogs?(logs: KnownLogs): Promise<void>;
   /** Removes entries up to and including `throughIndex`, which a durable snapshot covers. */

@@ -26,7 +26,7 @@ export const mistakes = [
   {
     name: "an only voter trusts a new leader's commit index",
     file: 'core/filling.ts',
-    text: 'this.#isFilling && isOnlyVoter && lastTerm < term',
+    text: 'this.#isFilling && isOnlyVoter && this.#log.lastTerm < term',
     replacement: 'false',
     test: SAFETY,
   },
@@ -40,7 +40,14 @@ export const mistakes = [
   {
     name: 'a first snapshot counts as the whole log',
     file: 'core/snapshot-install.ts',
-    text: 'state.filling.noteSnapshot(incoming.term, snapshot.index);',
+    text: 'state.filling.noteSnapshot(incoming.term, state.isOnlyVoter);',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: "an only voter trusts a snapshot that ends at a new leader's commit index",
+    file: 'core/filling.ts',
+    text: ' || this.#isInOwnPast(term, isOnlyVoter)',
     replacement: '',
     test: SAFETY,
   },

@@ -114,6 +114,47 @@ test.each(SEEDS)(
   },
 );
 
+test.each(SEEDS)(
+  'it does not trust a snapshot that ends at such a commit index (seed %i)',
+  async (seed) => {
+    const group = new EmptiedGroup({ seed, size: 2, config: { trailingEntries: 0 } });
+    group.add('a', named('a'));
+    group.add('b');
+    await group.write();
+    const [learner] = named('b');
+    await group.world.complete(group.raft('a').addLearner(learner));
+    await group.pass(2000);
+    group.raft('a').on('configuration-changed', ({ configuration }) => {
+      if (configuration.voters.length === 2) group.propose('a');
+    });
+    group
+      .raft('a')
+      .addVoter(learner)
+      .catch(() => undefined);
+    await group.world.runUntilAsync(() => group.acknowledged.length === 2, 1000);
+    const release = group.holdFilling('a', 0);
+    restart(group, 'b');
+    group.loseDisks('a');
+    await group.pass(1000);
+    await group.world.complete(group.raft('b').takeSnapshot());
+    group.world.restart('a');
+    const hasSnapshot = () => group.raft('a')?.status().lastIndex > 0;
+    expect(await group.world.runUntilAsync(hasSnapshot, 30_000)).toBe(true);
+
+    const heal = group.world.partition([['a'], ['b']]);
+    const { lastIndex, configuration } = group.raft('a').status();
+    expect(configuration.voters).toEqual(named('a'));
+    expect(group.raft('b').status().commitIndex).toBe(lastIndex);
+    await group.pass(3000);
+    restart(group, 'a');
+    await group.pass(3000);
+    expect(termsLedBy(group, 'a1')).toEqual([]);
+    heal();
+    release();
+    await expectWhole(group);
+  },
+);
+
 test('it does not take an old snapshot for the whole log', async () => {
   const group = new EmptiedGroup({ size: 3, config: { trailingEntries: 0 } });
   group.add('a', named('a'));
