@@ -13,6 +13,9 @@ const DROP_IN = '/etc/systemd/system/konsul.service.d/fail.conf';
 export async function checkUpgrade(operator, { released, next, version }, isFull) {
   await step('the last release runs', () => installRelease(operator, released));
   operator.usePackage(next);
+  // The running agent has not read this file, and would not start with it.
+  const open = 'tls { internal_rpc { verify_incoming = false } }\n';
+  operator.machines['west-1'].write('/etc/konsul.d/open.hcl', open);
   if (isFull) {
     await step('a file that the new release refuses stops the run', () =>
       operator.assertRefused(/\[west-1\].*is not secured/),
@@ -42,9 +45,6 @@ async function installRelease(operator, deb) {
   for (const machine of Object.values(operator.machines)) {
     machine.write('/etc/konsul.d/test.hcl', SETTINGS);
   }
-  // Only the last release starts with this setting.
-  const open = 'tls { internal_rpc { verify_incoming = false } }\n';
-  operator.machines['west-1'].write('/etc/konsul.d/open.hcl', open);
   await operator.type(`dpkg-deb --extract ${deb} release`);
   await operator.type(`release/usr/bin/${init}`);
   await operator.play('--skip-tags areas');
