@@ -2,7 +2,7 @@
 // with TLS and access control. The leader is killed; at that moment, some instances leave and some die.
 //   node test/interop/agentless.mjs          with `@konsul/client` and npm's `consul`
 //   node test/interop/agentless.mjs --full   also with Spring Cloud Consul, and then the same at Consul.
-//                                            It needs Java 17 and Maven, and takes about six minutes.
+//                                            It needs Java 25 and Maven, and takes about six minutes.
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

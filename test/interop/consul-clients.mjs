@@ -58,6 +58,8 @@ async function tryGo() {
 
 async function tryPython(folder) {
   const python = join(folder, 'bin', 'python');
+  if (!(await isThere('python3', ['-c', 'import sys; assert sys.version_info >= (3, 15)'])))
+    return 'SKIPPED: there is no Python 3.15';
   if (!(await isThere('python3', ['-m', 'venv', folder])))
     return 'SKIPPED: there is no python3-venv';
   const requirements = join(PYTHON_CLIENT, 'requirements.txt');

@@ -1,7 +1,7 @@
 // Generates a Go and a Python client from docs/openapi.json, with the default settings of
 // openapi-generator, and tests them with an agent:
 //   npm run e2e -- generated-clients
-// Ends with 1 when a check fails, and prints SKIPPED when Java, Go or Python is missing.
+// Ends with 1 when a check fails, and prints SKIPPED when Java, Go or Python 3.15 is missing.
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -19,7 +19,7 @@ const LARGE_INDEX = 2 ** 40 + 1;
 const NEEDED = [
   ['java', '-version'],
   ['go', 'version'],
-  ['python3', '-c', 'import ensurepip'],
+  ['python3', '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 15)'],
 ];
 
 async function run([program, ...words], options) {

@@ -8,9 +8,8 @@ runs:
     # The tests take their peers from conda-forge.
     - uses: mamba-org/setup-micromamba@v3
       with: { init-shell: none }
-    # Ansible needs a newer Python than Ubuntu's.
     - uses: actions/setup-python@v7
-      with: { python-version: "3.15" }
+      with: { python-version-file: .python-version }
     - uses: actions/setup-go@v7
       with: { go-version: "1.27", cache: false }
     # Ubuntu refuses user namespaces to programs without an AppArmor profile.

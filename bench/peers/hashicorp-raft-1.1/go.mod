@@ -1,6 +1,6 @@
 module konsul/bench/hashicorp-raft-1.1
 
-go 1.23
+go 1.27.0
 
 require (
 	github.com/hashicorp/raft-boltdb v0.0.0-20171010151810-6e5ba93211ea

@@ -1,6 +1,6 @@
 module konsul/bench/hashicorp-raft-server
 
-go 1.23
+go 1.27.0
 
 require (
 	github.com/hashicorp/go-hclog v0.9.1

@@ -1,6 +1,6 @@
 module konsul/bench/hashicorp-raft
 
-go 1.23
+go 1.27.0
 
 require (
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1

@@ -14,7 +14,7 @@ const STORE_PASSWORD = 'changeit';
  * @returns the path of its jar, or undefined after a line that begins with SKIPPED.
  */
 export function builtSpring() {
-  const jar = join(BUILD, 'target/orders-1.jar');
+  const jar = join(BUILD, 'target/orders-2.jar');
   if (existsSync(jar)) return jar;
   cpSync(new URL('spring', import.meta.url), BUILD, { recursive: true });
   const options = { cwd: BUILD, encoding: 'utf8' };

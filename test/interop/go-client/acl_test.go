@@ -63,6 +63,7 @@ func TestAccess(t *testing.T) {
 	}, nil)
 	must(t, err)
 	token, _, err := acl.TokenCreate(&api.ACLToken{
+		Name:  "go",
 		Roles: []*api.ACLTokenRoleLink{{ID: role.ID}},
 	}, nil)
 	must(t, err)
@@ -81,13 +82,13 @@ func TestAccess(t *testing.T) {
 	must(t, err)
 	_, _, err = acl.AuthMethodCreate(&api.ACLAuthMethod{
 		Name: "ci", Type: "jwt", MaxTokenTTL: 5 * time.Minute,
-		Config: map[string]any{
-			"JWTValidationPubKeys": []string{
+		Config: (&api.OIDCAuthMethodConfig{
+			JWTValidationPubKeys: []string{
 				string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public})),
 			},
-			"BoundIssuer":   "ci",
-			"ClaimMappings": map[string]string{"sub": "name"},
-		},
+			BoundIssuer:   "ci",
+			ClaimMappings: map[string]string{"sub": "name"},
+		}).RenderToConfig(),
 	}, nil)
 	must(t, err)
 	_, _, err = acl.BindingRuleCreate(&api.ACLBindingRule{
