@@ -52,6 +52,20 @@ export const mistakes = [
     test: SAFETY,
   },
   {
+    name: 'a read does not show that a first snapshot is the whole log',
+    file: 'core/reads.ts',
+    text: 'state.filling.noteComplete();',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
+    name: 'a restart brings back a mark that a read has ended',
+    file: 'node/peer-logs.ts',
+    text: 'this.#known.delete(FILL_MARK_KEY);',
+    replacement: '',
+    test: SAFETY,
+  },
+  {
     name: 'a mark outlasts a recovery',
     file: 'core/filling.ts',
     text: ' && this.#log.lastTerm <= term',

@@ -121,7 +121,7 @@ test.each(SEEDS)(
     group.add('a', named('a'));
     group.add('b');
     await group.write();
-    const [learner] = named('b');
+    const learner = { id: 'b', address: 'b' };
     await group.world.complete(group.raft('a').addLearner(learner));
     await group.pass(2000);
     group.raft('a').on('configuration-changed', ({ configuration }) => {
@@ -187,6 +187,36 @@ test('it does not take an old snapshot for the whole log', async () => {
   heal();
   release();
   await expectWhole(group);
+});
+
+test('it may lead if its first snapshot is the whole log, also after a restart', async () => {
+  const config = { trailingEntries: 0, laggingEntriesMax: 0 };
+  const group = await new EmptiedGroup({ size: 3, config }).begin();
+  const [leader, filled] = group.roles();
+  const release = group.holdFilling(filled, 0);
+  group.empty(filled);
+  await group.pass(2000);
+  await group.world.complete(group.raft(leader).takeSnapshot());
+  const { lastIndex } = group.raft(leader).status();
+  // The restart forgets the commit index in the leader's probe.
+  const isOffered = () =>
+    group
+      .raft(leader)
+      .status()
+      .peers.some(({ state }) => state === 'snapshot');
+  expect(await group.world.runUntilAsync(isOffered, 5000)).toBe(true);
+  restart(group, filled, 'process');
+  const status = () => group.raft(filled)?.status();
+  expect(await group.world.runUntilAsync(() => status()?.lastIndex > 0, 30_000)).toBe(true);
+  expect(status()).toMatchObject({ lastIndex, lacksCommittedEntries: true });
+  release();
+  await group.pass(3000);
+  expect(status()).toMatchObject({ lastIndex, lacksCommittedEntries: false });
+
+  group.world.partition([[filled], group.ids.filter((id) => id !== filled)]);
+  restart(group, filled);
+  await group.pass(1000);
+  expect(status()).toMatchObject({ lastIndex, lacksCommittedEntries: false });
 });
 
 test('it stops if it cannot save how far its log must reach', async () => {
