@@ -10,7 +10,7 @@ test.each<[Record<string, string>, string]>([
   [{ wan: PUBLIC, wan_ipv4: PRIVATE }, PUBLIC],
   [{ wan: 'db.example', wan_ipv4: PUBLIC }, 'db.example'],
   [{ wan_ipv4: PUBLIC, wan_ipv6: V6 }, PUBLIC],
-  [{ wan_ipv4: PRIVATE, wan_ipv6: V6 }, V6],
+  [{ wan_ipv4: PRIVATE, wan_ipv6: V6 }, PRIVATE],
   [{ wan: PRIVATE, wan_ipv6: V6 }, PRIVATE],
   [{ lan_ipv6: V6, wan_ipv6: V6 }, PRIVATE],
 ])('with the tagged addresses %j, a remote caller of any family gets %s', (tags, expected) => {
