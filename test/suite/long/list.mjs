@@ -85,6 +85,7 @@ const REAL_TIME = [
   'npm run e2e -- skipped-upgrade',
   'npm run e2e -- traffic-upgrade',
   'npm run e2e -- refill',
+  'npm run e2e -- refill --from 1163f5f9e',
   'npm run e2e -- store-upgrade',
   'npm run e2e -- store-clients',
   'npm run e2e -- store-regions',

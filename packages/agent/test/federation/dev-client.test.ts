@@ -14,7 +14,12 @@ test('-dev with server = false starts a client without a data directory', async 
   const own = `server = false node_name = "client" retry_join = ["${server.at('serf_lan')}"]`;
   const config = await loadConfig({ isDev: true, hcl: [portsBlock(ports), own] });
   expect(config).toMatchObject({ isServer: false, isBootstrap: false, dataDirectory: undefined });
-  const logger = createAgentLogger({ clock: systemClock, level: 'error', isJson: false, write() {} });
+  const logger = createAgentLogger({
+    clock: systemClock,
+    level: 'error',
+    isJson: false,
+    write() {},
+  });
   const client = await startAgent(config, { logger });
   onTestFinished(() => client.stop());
   const write = { method: 'PUT', body: 'hello' };

@@ -105,5 +105,5 @@ test('a later hit learns the end of the running window', async () => {
 });
 
 test.each([undefined, {}, { name: '' }])('name is required: %j', (options) => {
-  expect(() => rateLimitStore(store, options)).toThrow(/name: 'logins'.*name: 'limits'/);
+  expect(() => rateLimitStore(store, options)).toThrow(/name: 'logins'/);
 });

@@ -22,8 +22,10 @@ export function placesOf(
     const { Node, Service } = instance;
     if (!isFar) return { host: Service.Address || Node.Address, port: Service.Port, weight };
     const [ofService, ofNode] = [Service.TaggedAddresses ?? {}, Node.TaggedAddresses ?? {}];
-    const wan = ofService[wanTagOf(Service.Address || '', (tag) => ofService[tag]?.Address) ?? 'wan'];
-    const nodeHost = ofNode[wanTagOf(Node.Address || '', (tag) => ofNode[tag]) ?? 'wan'] || Node.Address;
+    const wan =
+      ofService[wanTagOf(Service.Address || '', (tag) => ofService[tag]?.Address) ?? 'wan'];
+    const nodeHost =
+      ofNode[wanTagOf(Node.Address || '', (tag) => ofNode[tag]) ?? 'wan'] || Node.Address;
     return {
       host: wan?.Address || Service.Address || nodeHost,
       port: wan?.Port || ofService['wan']?.Port || Service.Port,

@@ -206,7 +206,10 @@ class Run {
     const { appliedIndex, configuration } = group.raft('a').status();
     if (appliedIndex === 0) return;
     this.#releaseFounder = undefined;
-    if (configuration.voters.length > 1) return release();
+    if (configuration.voters.length > 1) {
+      release();
+      return;
+    }
     this.#after(3000, release);
     this.#spareDisksUntilMs = world.clock.nowMs() + 3000;
     if (this.#oneIn(2)) {
