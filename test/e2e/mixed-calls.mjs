@@ -181,8 +181,8 @@ async function run(directory, old) {
   for (const path of SETTINGS) await put(oldServer.host, path, 'constant');
   const counter = new Counter(token);
   await counter.increment(oldServer);
-  const atNewServer = clients.filter((client) => serverOf.get(client) === newServer);
-  const playAll = async (keepers) => {
+  const keepers = clients.filter((client) => serverOf.get(client) === newServer);
+  const playAll = async () => {
     const scene = { datacenter, counter, token };
     await play(scene, { leader: thirdServer, follower: newServer, keepers });
     await play(scene, { leader: oldServer, follower: newServer, keepers });
@@ -191,11 +191,10 @@ async function run(directory, old) {
 
   log('with stale blocking queries');
   for (const client of clients) counter.watch(client, 'stale');
-  await playAll(atNewServer);
-  // An old client agent drops its answers when the long poll of its default queries fails.
+  await playAll();
   log('with default blocking queries, too');
   for (const client of clients) counter.watch(client, '');
-  await playAll(atNewServer.filter(({ name }) => name.startsWith('new')));
+  await playAll();
   for (const { name, hasFailed } of [...servers, ...clients])
     assert(!hasFailed, `${name} has ended`);
 }

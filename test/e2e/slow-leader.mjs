@@ -194,7 +194,6 @@ const PARTS = {
       report('pauses', figures, haveExpired(figures));
     }),
 
-  // An older leader must lose nothing, but makes only the progress of its release.
   async mixed(links) {
     for (const olderCount of [1, 2])
       await withDatacenter(links, olderCount, async (datacenter, [olderOne, , presentOne]) => {
@@ -203,10 +202,10 @@ const PARTS = {
           const name = `${olderCount} older, ${isOlder ? 'older' : 'present'} leader`;
           await datacenter.moveLeaderTo(leader);
           const link = await datacenter.slowLink();
-          report(`${name}: link`, link, isOlder || haveResumed(link));
+          report(`${name}: link`, link, haveResumed(link));
           await datacenter.moveLeaderTo(leader);
           const pauses = await datacenter.pauses();
-          report(`${name}: pauses`, pauses, isOlder ? pauses.isRenewedKept : haveExpired(pauses));
+          report(`${name}: pauses`, pauses, haveExpired(pauses));
         }
       });
   },

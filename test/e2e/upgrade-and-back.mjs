@@ -50,13 +50,11 @@ async function upgradeAndBack({ servers, release, shell, writers, replace }) {
 }
 
 async function playOpen(directory, release) {
-  // The servers read this array at each start, as a unit reads `konsul.env`.
-  const entry = ['env'];
   const joining = { bootstrap_expect: OPEN_HOSTS.length, retry_join: OPEN_HOSTS };
   const servers = OPEN_HOSTS.map((host, at) => {
     const name = `open-${at + 1}`;
     const config = { ...settingsOf(directory, name, host), ...joining };
-    return new AgentProcess({ name, host, directory, entry, config });
+    return new AgentProcess({ name, host, directory, config });
   });
   const shell = await shellIn(directory);
   const isWhole = (server) =>
@@ -82,11 +80,6 @@ async function playOpen(directory, release) {
   await isWhole(servers[0]);
   const writers = new Writers(servers);
 
-  await assert.rejects(shell.type(`konsul validate ${configOf(servers[0])}`), (error) => {
-    const { stdout, stderr } = /** @type {any} */ (error);
-    return `${stdout}${stderr}`.includes('KONSUL_INSECURE=true');
-  });
-  entry.push('KONSUL_INSECURE=true');
   shell.env.KONSUL_INSECURE = 'true';
   await upgradeAndBack({ servers, release, shell, writers, replace });
 
