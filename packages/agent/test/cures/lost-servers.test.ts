@@ -173,6 +173,36 @@ describe('servers with fixed node ids that lose their disks', () => {
       await expectSpare(scenario);
     }));
 
+  test('get their writes back if a server that lacked them was recovered by mistake', () =>
+    withServers(async (scenario) => {
+      const { agent, sleep, world } = scenario.federation;
+      const [recovered = '', at = '', other = ''] = SERVERS;
+      const succeeds = (name: string, method: 'GET' | 'PUT', path: string) =>
+        scenario.until(async () => (await agent(name).request(method, path)).status === 200);
+      world.crash(recovered);
+      await succeeds(at, 'PUT', '/v1/kv/late');
+      await sleep(3000);
+      for (const name of [at, other]) world.crash(name);
+      world.restart(recovered);
+      await sleep(30_000);
+      await succeeds(recovered, 'PUT', '/v1/operator/raft/recover');
+      await sleep(10_000);
+      for (const name of [at, other]) world.restart(name);
+      const command = 'konsul snapshot save -stale FILE';
+      const steps = [recovered, at].map((name) => ({
+        command,
+        at: name,
+        values: { FILE: 'kept.snap' },
+      }));
+      const finish = async (): Promise<void> => {
+        for (const name of SERVERS) world.crash(name, { type: 'process' });
+        for (const name of [at, other]) world.restart(name);
+      };
+      const says = 'stop it and restart the others';
+      await cure(scenario, { cause: 'leader-lacks-writes', at, name: 'dc1', says, steps, finish });
+      await succeeds(at, 'GET', '/v1/kv/late?consistent');
+    }));
+
   test('take a backup if all are lost', () =>
     withServers(async (scenario) => {
       const { agent, sleep } = scenario.federation;
