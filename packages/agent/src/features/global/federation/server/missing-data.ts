@@ -11,7 +11,7 @@ export interface MissingData {
   readonly showsLists: boolean;
 }
 
-/** What a call reads of the global data; undefined if it is no such read. */
+/** Returns the part of the global data that a call reads, or undefined if it reads none. */
 export function globalReadOf({ endpoint, request }: Call): GlobalRead | undefined {
   if (endpoint.kind !== 'read') return undefined;
   if (endpoint.globalRead !== undefined) return endpoint.globalRead(request);
